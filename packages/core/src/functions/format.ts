@@ -2,6 +2,7 @@ import { InvalidArgumentError } from '../errors.js';
 import { joined } from '../node/snapshots/format/chunks.js';
 import type { Codec } from '../state-machine.js';
 import { describeThrown } from '../util/thrown.js';
+import { deepCopy } from '../serializer/deep-copy.js';
 import { findDifference } from '../serializer/difference.js';
 import { copyJson, decodeJson, encodeJson } from '../serializer/json.js';
 import type { Meter, Originals } from '../serializer/marks.js';
@@ -93,3 +94,13 @@ export function* copyInSlices(format: Format, state: unknown): Slices<unknown> {
 }
 
 export const copyState = (format: Format, state: unknown): unknown => format.decode(format.encodeState(state));
+
+/** Also copies a state that cannot be stored, such as one with a `Date`, so that a migration can repair it. */
+export function copyAnyState(format: Format, state: unknown): unknown {
+  try {
+    return copyState(format, state);
+  } catch {
+    // Snapshots report the error.
+    return deepCopy(state, new Map());
+  }
+}

@@ -66,8 +66,8 @@ export interface Store {
   get(key: string): Item | undefined;
   /** In key order. */
   items(): readonly Item[];
-  /** Resolves with a copy of the state at the time of the call. Absent for objects, which are small enough for one step. */
-  readonly copy?: () => Promise<unknown>;
+  /** Resolves with a copy of a state as it was at the call, even if it cannot be stored, or with undefined if there is none. */
+  copy(key: string): Promise<unknown>;
   /** Ends all reads of the state, so that the caller may change it. The store must not be used afterward. */
   close(): void;
   /**

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { PauseLimit } from '../node/machine/digest-source.js';
 import { joined } from '../node/snapshots/format/chunks.js';
+import { deepCopy } from '../serializer/deep-copy.js';
 import type { Meter } from '../serializer/marks.js';
 import type { Slices } from '../serializer/slices.js';
 import { digestOf, runCommand, runQuery } from './calls.js';
@@ -35,6 +36,14 @@ export function openSingleStore(model: Model, { hosts, time }: StoreOwner): Stor
   }
   function* encode(): Slices<Uint8Array[]> {
     return format.sliceState && hosts.size > 0 ? yield* format.sliceState(state) : [format.encodeState(state)];
+  }
+  function* copy(): Slices<unknown> {
+    try {
+      return yield* copyInSlices(format, state);
+    } catch {
+      // Snapshots report that the state cannot be stored.
+      return deepCopy(state, new Map());
+    }
   }
   function finishReads(): void {
     readers.finish();
@@ -80,7 +89,7 @@ export function openSingleStore(model: Model, { hosts, time }: StoreOwner): Stor
     pause: () => readers.pause,
     get: (key) => ({ key, state }),
     items: () => [{ key: '', state }],
-    copy: () => readers.read(copyInSlices(format, state)),
+    copy: () => readers.read(copy()),
     close: finishReads,
     adopt([old], migration) {
       try {

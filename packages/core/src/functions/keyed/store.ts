@@ -6,7 +6,7 @@ import { finish } from '../../serializer/slices.js';
 import { createHash } from '../../node/snapshots/digests/hash.js';
 import { digestOf, runCommand, runQuery } from '../calls.js';
 import { addMissingFields, fieldsOf, missingFields } from '../definition.js';
-import { copyState } from '../format.js';
+import { copyAnyState, copyState } from '../format.js';
 import type { Model, Store, StoreOwner } from '../model.js';
 import { hashValues, valueSource } from '../value-digest.js';
 import { ALARM } from '../versions/alarm-command.js';
@@ -112,6 +112,10 @@ export function openObjectStore(model: Model, { changes, hosts, time }: StoreOwn
     pause: () => undefined,
     get: (key) => table.get(key),
     items: () => table.rows(),
+    async copy(key) {
+      const row = table.get(key);
+      return row && copyAnyState(format, row.state);
+    },
     // A migration of objects works on copies, so a scan can continue.
     close() {},
     adopt(items, migration) {

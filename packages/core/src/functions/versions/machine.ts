@@ -92,7 +92,8 @@ export function createVersionedMachine(chain: Chain): object {
     active: () => state.version,
     isUsed: () => state.isUsed,
     backlogMs: () => state.backlogMs,
-    rehearse: (isCanceled) => state.rehearse(isCanceled),
+    rehearse: async (isCanceled) => void (await state.rehearse(versionOf(latest), isCanceled)),
+    digestMigration: (version, isCanceled, delay) => state.rehearse(version, isCanceled, delay),
     switchTo: (version, kind) => state.switchTo(version, kind),
     attach: (context) =>
       attachAlarms(context, changes, {

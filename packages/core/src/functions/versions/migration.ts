@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from '../../errors.js';
-import { deepEqual } from '../../serializer/deep-equal.js';
+import { fingerprint, hashText, mix } from '../../serializer/fingerprint.js';
 import { isObject } from '../../serializer/objects.js';
 import { finish } from '../../serializer/slices.js';
 import type { Slices } from '../../serializer/slices.js';
 import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
-import { copyInSlices, copyState } from '../format.js';
+import { copyAnyState, copyInSlices, copyState } from '../format.js';
 import type { Item, Migration, Model, Store } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
@@ -17,19 +17,31 @@ const AFTER_SWITCH =
 /** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
 export function migrate(before: Model, from: Store, model: Model, to: Store): void {
   from.close();
-  const migration = migrationOf(before, model, AFTER_SWITCH);
+  const { convert, failure } = migrationOf(model, AFTER_SWITCH);
+  // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
+  const needsCopy = before.isKeyed && model.definition.migrate !== undefined;
   const items = from.items();
-  to.adopt(model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, AFTER_SWITCH) : items, migration);
+  to.adopt(model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, AFTER_SWITCH) : items, {
+    convert: (old, key) => convert(needsCopy ? copyAnyState(before.format, old) : old, key),
+    failure,
+  });
 }
 
-/**
- * Does the work of all migrations in the chain, and adds the results to `results`. It changes no object, but may change the state of
- * `defineStateMachine`, so pass a copy of that.
- */
-export function* rehearse([before, ...later]: Chain, item: Item, results?: Item[]): Slices<void> {
+export interface Fingerprints {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** Does the work of all migrations in the chain. They may change the item's state, so pass a copy. */
+export function* rehearse(chain: Chain, item: Item): Slices<Fingerprints> {
+  return { before: yield* fingerprintAfter(chain.slice(0, 1), item), after: yield* fingerprintAfter(chain, item) };
+}
+
+function* fingerprintAfter([before, ...later]: Chain, item: Item): Slices<number> {
   const model = later[0];
-  if (model === undefined) return void results?.push(item);
-  const migration = migrationOf(before!, model, '');
+  if (model === undefined) return mix(hashText(item.key), yield* fingerprint(item.state));
+  const migration = migrationOf(model, '');
+  let hash = 0;
   for (const { key, state } of model.isKeyed && !before!.isKeyed ? split(model, item.state, '') : [item]) {
     let migrated: unknown;
     try {
@@ -38,22 +50,23 @@ export function* rehearse([before, ...later]: Chain, item: Item, results?: Item[
     } catch (error) {
       throw migration.failure(error, key);
     }
-    yield* rehearse(later, { key, state: migrated }, results);
+    // The result must not depend on the length of the chain, because releases may reach a version in different steps.
+    hash ^= yield* fingerprintAfter(later, { key, state: migrated });
     yield;
   }
+  return hash;
 }
 
-/** Migrates the item twice, in different milliseconds, which reveals `Date.now()`, random values and counters. */
+/**
+ * Migrates the item twice, in different milliseconds, which reveals `Date.now()`, random values and counters. A single node
+ * and `testStateMachine` have no other member to compare with.
+ */
 export function checkDeterminism(chain: Chain, { key, state }: Item): void {
-  const run = (): Item[] => {
-    const results: Item[] = [];
-    finish(rehearse(chain, { key, state: copyState(chain[0]!.format, state) }, results));
-    return results;
-  };
+  const run = (): number => finish(fingerprintAfter(chain, { key, state: copyAnyState(chain[0]!.format, state) }));
   const first = run();
   // The limit is for a clock that a test has stopped.
   for (let spins = 0, time = Date.now(); Date.now() === time && spins < MAX_SPINS;) spins++;
-  if (deepEqual(first, run())) return;
+  if (first === run()) return;
   const what = chain[0]!.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state';
   const cause = new Error(
     'two runs gave different results; a migration must not use the clock, random values or outside variables',
@@ -61,17 +74,10 @@ export function checkDeterminism(chain: Chain, { key, state }: Item): void {
   throw migrationError(chain.at(-1)!, what, cause, '');
 }
 
-function migrationOf(before: Model, model: Model, advice: string): Migration {
+function migrationOf(model: Model, advice: string): Migration {
   const { migrate } = model.definition;
   return {
-    convert(old) {
-      if (migrate === undefined) return old;
-      // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
-      return checkState(
-        requireSync(migrate(before.isKeyed ? copyState(before.format, old) : old), 'migrate'),
-        'migrate',
-      );
-    },
+    convert: (old) => (migrate === undefined ? old : checkState(requireSync(migrate(old), 'migrate'), 'migrate')),
     failure: (cause, key) =>
       migrationError(model, model.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state', cause, advice),
   };

@@ -3,19 +3,14 @@ import { InvalidArgumentError } from '../../errors.js';
 import { Changes } from '../../node/machine/changes.js';
 import { MachineHosts } from '../../node/machine/hosts.js';
 import { LogTime } from '../../node/machine/log-time.js';
+import type { MigrationDigest } from '../../node/machine/versions.js';
 import type { Model, Store } from '../model.js';
-import { pacer } from '../pacer.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
-import { checkDeterminism, migrate, rehearse } from './migration.js';
+import { migrate } from './migration.js';
+import { Rehearsal } from './rehearsal.js';
 import { drain, readHeader } from './snapshot.js';
 import type { Header } from './snapshot.js';
-
-/** Beyond this many changed objects, the next rehearsal covers all of them. */
-const MAX_TRACKED_KEYS = 100_000;
-const MIN_MS_PER_KEY = 0.01;
-/** The check for determinism blocks the event loop for about twice as long as one object takes. */
-const MAX_SAMPLE_MS = 50;
 
 /** The state of a definition with a `version`: which model is active, its store, and the time. */
 export class VersionedState {
@@ -28,12 +23,8 @@ export class VersionedState {
   store: Store;
   isUsed = false;
   readonly #chain: Chain;
-  /** The keys that have changed since they were rehearsed, or undefined for all keys. */
-  #unrehearsed: Set<string> | undefined = new Set();
-  /** The pace of the last rehearsal. */
-  #msPerKey = Number.POSITIVE_INFINITY;
-  #rehearsals = 0;
-  #lastRehearsal: Promise<void> = Promise.resolve();
+  /** By target version. That is the latest, unless other members have only an earlier one. */
+  readonly #rehearsals = new Map<number, Rehearsal>();
 
   constructor(chain: Chain) {
     this.#chain = chain;
@@ -46,24 +37,16 @@ export class VersionedState {
   }
 
   get backlogMs(): number {
-    // A rehearsal in progress has taken keys that it has not tried yet.
-    if (this.#rehearsals > 0) return Number.POSITIVE_INFINITY;
-    return this.#backlog && this.#backlog * this.#msPerKey;
-  }
-
-  get #backlog(): number {
-    return this.#isLatest || !this.isUsed ? 0 : (this.#unrehearsed?.size ?? Number.POSITIVE_INFINITY);
-  }
-
-  get #isLatest(): boolean {
-    return this.model === this.#chain.at(-1);
+    const latest = this.#chain.at(-1)!;
+    if (this.model === latest || !this.isUsed) return 0;
+    return this.#rehearsals.get(versionOf(latest))?.backlogMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Call this before each command. */
   willChange(key: string): void {
     if (this.version !== versionOf(this.model)) throw this.#lacks('the log has commands of', this.version);
     this.isUsed = true;
-    if (!this.#isLatest && (this.#unrehearsed?.add(key).size ?? 0) > MAX_TRACKED_KEYS) this.#unrehearsed = undefined;
+    if (this.#rehearsals.size > 0) for (const rehearsal of this.#rehearsals.values()) rehearsal.willChange(key);
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -106,48 +89,28 @@ export class VersionedState {
     this.#activate(version, model, store);
   }
 
-  /** See `Versions.rehearse`. Calls run one at a time, because each takes over the whole backlog. */
-  rehearse(isCanceled: () => boolean): Promise<void> {
-    const run = (): Promise<void> => this.#rehearse(isCanceled);
-    this.#rehearsals++;
-    const result = this.#rehearsals === 1 ? run() : this.#lastRehearsal.then(run);
-    const ended = (): void => void this.#rehearsals--;
-    this.#lastRehearsal = result.then(ended, ended);
-    return result;
-  }
-
-  async #rehearse(isCanceled: () => boolean): Promise<void> {
-    if (this.#backlog === 0 || isCanceled()) return;
+  /** See `Versions.digestMigration`. */
+  async rehearse(
+    version: number,
+    isCanceled: () => boolean,
+    delay?: Promise<void>,
+  ): Promise<MigrationDigest | undefined> {
     const { store } = this;
-    const chain = this.#chain.slice(this.#chain.indexOf(this.model));
-    const keys = [...(this.#unrehearsed ?? store.items().map(({ key }) => key))];
-    const clock = this.hosts.first?.clock;
-    const [pace, startedAt] = [pacer(clock), clock?.now() ?? 0];
-    this.#unrehearsed = new Set();
+    const chain = this.#chain.slice(this.#chain.indexOf(this.model)).filter((model) => versionOf(model) <= version);
+    if (chain.length < 2 || !this.isUsed) return {};
+    if (this.#rehearsals.get(version)?.isAbandoned !== false)
+      this.#rehearsals.set(version, new Rehearsal(chain, store, this.hosts.first?.clock));
     try {
-      for (const key of keys) {
-        const item = store.copy === undefined ? store.get(key) : { key, state: await store.copy() };
-        if (item === undefined) continue;
-        for (const steps = rehearse(chain, item); steps.next().done !== true;) {
-          const pause = pace();
-          if (pause === undefined) continue;
-          await pause;
-          if (isCanceled() || store !== this.store) return;
-        }
-      }
-      if (keys.length > 0) this.#msPerKey = Math.max(MIN_MS_PER_KEY, ((clock?.now() ?? 0) - startedAt) / keys.length);
-      const sample = store.get(keys[0] ?? '');
-      if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS && store === this.store)
-        checkDeterminism(chain, sample);
+      return await this.#rehearsals.get(version)!.run(() => isCanceled() || store !== this.store, delay);
     } catch (error) {
-      if (store !== this.store) return;
-      this.#unrehearsed = undefined;
-      throw error;
+      if (store === this.store) throw error;
+      return undefined;
     }
   }
 
   #activate(version: number, model: Model, store: Store): void {
-    [this.version, this.model, this.store, this.#unrehearsed] = [version, model, store, undefined];
+    [this.version, this.model, this.store] = [version, model, store];
+    this.#rehearsals.clear();
     this.changes.reportAll();
   }
 

@@ -2,7 +2,6 @@ import { wallTimeOf } from '../../clock.js';
 import { membersOf } from '../../consensus/configuration.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Message } from '../../messages.js';
-import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId } from '../../types.js';
 import type {
   CallOptions,
@@ -17,12 +16,16 @@ import type { PendingCall } from '../calls/pending-calls.js';
 import type { MembershipChanges } from '../membership/changes.js';
 import type { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { validateChange } from '../membership/validate-change.js';
+import { MigrationComparison } from '../versions/comparison.js';
+import type { ComparisonHost } from '../versions/comparison.js';
 import { AutoCheck } from './checks/auto-check.js';
 import { AutoDigests } from './checks/auto-digests.js';
 import type { AutoDigestsHost } from './checks/auto-digests.js';
 import { Checks } from './checks/check.js';
 import type { ChecksHost } from './checks/check.js';
 import { Findings } from './checks/findings.js';
+import { Markers } from './checks/markers.js';
+import type { MarkersHost } from './checks/markers.js';
 import { repair } from './checks/repair.js';
 import { ClockCheck } from './clock-check.js';
 import type { Reload } from '../snapshots/transfer/reload.js';
@@ -32,22 +35,23 @@ import { LeaderCalls } from './leader-calls.js';
 import type { LeaderCallsHost } from './leader-calls.js';
 import { MemberCalls } from './member-calls.js';
 import type { MemberCallsHost } from './member-calls.js';
-import type { CallOutcome } from './outgoing-calls.js';
 
-type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MemberCallsHost;
+type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MarkersHost & MemberCallsHost;
 
-export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'serve' | 'skipped'> {
+export interface AdminHost extends Omit<PartsHost, 'findings' | 'markers' | 'members' | 'serve' | 'skipped'> {
   readonly changes: MembershipChanges;
   readonly transfers: LeadershipTransfers;
   readonly reload: Reload;
   /** Absent unless the state machine is a definition with a `version`. */
-  readonly rehearse?: (() => Promise<void>) | undefined;
+  readonly versions: ComparisonHost['versions'] | undefined;
+  readonly applier: ComparisonHost['applier'];
 }
 
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
   readonly autoCheck: AutoCheck;
   readonly clockCheck: ClockCheck;
+  readonly migrations: MigrationComparison | undefined;
   readonly #autoDigests: AutoDigests;
   readonly #findings: Findings;
   readonly #host: AdminHost;
@@ -60,9 +64,11 @@ export class Admin {
     this.#host = host;
     this.#members = members;
     this.#leader = new LeaderCalls({ ...host, members });
-    const { options, raft, calls, budget, digests, digestSource, proposeMarker } = host;
+    const { options, raft, calls, budget, digests, digestSource, applier, versions } = host;
+    const markers = new Markers(host);
+    this.migrations = versions && new MigrationComparison({ options, versions, calls, members, markers, applier });
     this.#findings = new Findings(raft, options.logger);
-    this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.#findings });
+    this.#checks = new Checks({ options, raft, calls, members, markers, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
     this.clockCheck = new ClockCheck(options, raft, members);
     const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
@@ -93,15 +99,6 @@ export class Admin {
     return repair({ ...this.#host, members: this.#members, checks: this.#checks }, options);
   }
 
-  askToRehearse(id: NodeId, signal: AbortSignal): Promise<CallOutcome> {
-    // The call ends much sooner if the member stops responding.
-    return this.#members.call(
-      id,
-      { type: 'rehearse' },
-      { deadline: this.#host.options.clock.now() + 3_600_000, signal },
-    );
-  }
-
   /** Returns false for a message that belongs to the Raft core. */
   receive(message: Message): boolean {
     return this.#members.receive(message);
@@ -110,6 +107,7 @@ export class Admin {
   stop(): void {
     this.#members.stop();
     this.autoCheck.stop();
+    this.migrations?.stop();
   }
 
   get #forwards(): boolean {
@@ -138,10 +136,8 @@ export class Admin {
       case 'clock':
         return caller.resolve(wallTimeOf(options.clock));
       case 'rehearse':
-        if (this.#host.rehearse === undefined)
-          return caller.reject(new InvalidArgumentError('it has no versioned definition'));
-        // A faulty migration is the result, so that the leader can tell it from a member that is not ready.
-        return void this.#host.rehearse().catch(describeThrown).then(caller.resolve);
+        if (this.migrations === undefined) throw new InvalidArgumentError('it has no versioned definition');
+        return this.migrations.serve(request, caller);
       case 'checked':
         this.#findings.record(request);
         if (request.isCompared) this.autoCheck.covered(request.index);

@@ -27,9 +27,16 @@ export type AdminRequest =
   | ({ readonly type: 'digest'; readonly isAutomatic?: boolean } & DigestRequest)
   | { readonly type: 'checkSoon' }
   | { readonly type: 'clock' }
-  | { readonly type: 'rehearse' }
+  | RehearsalRequest
   | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
   | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };
+
+/** The optional fields are absent if the sender's release does not compare the results. */
+export interface RehearsalRequest {
+  readonly type: 'rehearse';
+  readonly version?: number;
+  readonly marker?: number;
+}
 
 /** Identifies the receiver's process and the number of calls that it had started when it issued the ticket. */
 export interface Ticket {

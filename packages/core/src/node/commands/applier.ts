@@ -23,6 +23,11 @@ type Machine<Command, Result> = StateMachine<Command, Result, never, unknown> & 
   upgraded?(version: number, kind?: SwitchKind): void;
 };
 
+interface Marker {
+  readonly data: Uint8Array;
+  readonly task: () => void;
+}
+
 export interface ApplierHost<Result> {
   readonly clock: Clock;
   /** Receives the time entries, if the state machine reads the time. */
@@ -65,7 +70,7 @@ export class Applier<Command, Result> {
   /** The index range to report if applying fails now; 0 outside of a batch. */
   #suspectFrom: LogIndex = 0;
   #suspectTo: LogIndex = 0;
-  #marker: { readonly data: Uint8Array; readonly task: () => void } | undefined;
+  readonly #markers = new Set<Marker>();
   appliedIndex: LogIndex;
 
   constructor(
@@ -109,12 +114,13 @@ export class Applier<Command, Result> {
   }
 
   /**
-   * Runs `task` after the next session entry that equals `data` is applied, and before any later entry. Only one marker
-   * can be set at a time. Returns a function that removes it.
+   * Runs `task` after the next session entry that equals `data` is applied, and before any later entry.
+   * Returns a function that cancels this.
    */
   afterMarker(data: Uint8Array, task: () => void): () => void {
-    this.#marker = { data, task };
-    return () => (this.#marker = undefined);
+    const marker = { data, task };
+    this.#markers.add(marker);
+    return () => void this.#markers.delete(marker);
   }
 
   /** Stops applying until `resume` is called. Resolves when the current batch, if any, has finished. */
@@ -265,14 +271,16 @@ export class Applier<Command, Result> {
   }
 
   #endAtMarker(batch: readonly Entry[]): readonly Entry[] {
-    if (this.#marker === undefined) return batch;
-    const position = batch.findIndex((entry) => this.#isMarker(entry));
+    if (this.#markers.size === 0) return batch;
+    const position = batch.findIndex((entry) => this.#markerOf(entry) !== undefined);
     return position < 0 ? batch : batch.slice(0, position + 1);
   }
 
-  #isMarker({ type, data }: Entry): boolean {
-    const marker = this.#marker?.data;
-    return type === EntryType.session && data.length === marker?.length && data.every((byte, i) => byte === marker[i]);
+  #markerOf({ type, data }: Entry): Marker | undefined {
+    if (type !== EntryType.session || this.#markers.size === 0) return undefined;
+    return [...this.#markers].find(
+      (marker) => data.length === marker.data.length && data.every((byte, i) => byte === marker.data[i]),
+    );
   }
 
   /** Verifies that the storage returned the requested entries. Applying any others would make this replica diverge. */
@@ -296,9 +304,10 @@ export class Applier<Command, Result> {
       this.#suspect(last.index, last.index);
       this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0, switchKindOf(last));
     }
-    if (last !== undefined && this.#isMarker(last)) {
-      this.#afterBatch.unshift(this.#marker!.task);
-      this.#marker = undefined;
+    const marker = last && this.#markerOf(last);
+    if (marker !== undefined) {
+      this.#afterBatch.unshift(marker.task);
+      this.#markers.delete(marker);
     }
     this.#suspect(0, 0);
     this.appliedIndex += entries.length;

@@ -29,11 +29,27 @@ export interface Versions {
    * {@link InvalidArgumentError} if one fails.
    */
   rehearse(isCanceled: () => boolean): Promise<void>;
+  /**
+   * Like `rehearse`, up to a known `version`, for the state at the time of the call. Starts to migrate after `delay`.
+   * Resolves with undefined if it is canceled, or the state is replaced.
+   */
+  digestMigration(
+    version: number,
+    isCanceled: () => boolean,
+    delay?: Promise<void>,
+  ): Promise<MigrationDigest | undefined>;
   /** Called with the version of each applied configuration. `kind` is set if the entry is a switch. */
   switchTo(version: number, kind: SwitchKind | undefined): void;
   /** Starts the alarms, and returns the function that stops them. */
   attach(context: AttachContext): () => void;
 }
+
+/**
+ * "Migration digests, format 1": maps a hash of each part of the state to a hash of that part after the migration. Members
+ * disagree if they map one key to different values, so parts that already differ are not compared. A release that hashes
+ * differently must use other keys.
+ */
+export type MigrationDigest = Readonly<Record<string, number>>;
 
 export const latestOf = ({ known }: Versions): number => known.at(-1)!;
 

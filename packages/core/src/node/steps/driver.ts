@@ -143,7 +143,7 @@ export class Driver<Command, Result, Query, Answer> {
         failed,
         raft: this.raft,
         appliedIndex: () => this.appliedIndex,
-        askToRehearse: (id, signal) => this.admin.askToRehearse(id, signal),
+        compare: (ids, version, signal) => this.admin.migrations!.run(ids, version, signal),
         scheduleStep: () => this.steps.schedule(),
       });
     this.raft.applied(appliedIndex);
@@ -214,7 +214,8 @@ export class Driver<Command, Result, Query, Answer> {
       transfers: this.transfers,
       digests: this.snapshots.digests,
       reload: this.snapshots.installer.reload,
-      rehearse: this.switcher?.rehearse.bind(this.switcher),
+      versions,
+      applier: this.#applier,
       digestSource: (limit) => machine.digestSource(limit),
       budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,
@@ -449,6 +450,7 @@ export class Driver<Command, Result, Query, Answer> {
 
   #skippedTo(index: LogIndex): void {
     this.admin.autoCheck.changed(index);
+    this.admin.migrations?.skipped();
     this.proposals.skippedTo(index, this.#host.options.clock.now());
     this.#appliedIndexChanged();
   }

@@ -2,11 +2,11 @@ import { supportsVersion } from '../../consensus/extensions/version-pairs.js';
 import type { Raft } from '../../consensus/raft.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId } from '../../types.js';
-import type { CallOutcome } from '../admin/outgoing-calls.js';
 import type { StateMachineVersion } from '../api.js';
 import { latestOf } from '../machine/versions.js';
 import type { Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
+import { NotReadyError } from './comparison.js';
 import { isHeld, rehearseFirst, reportFailure } from './first-rehearsal.js';
 
 /** Calls wait for a rehearsal only if it is expected to end within this time. */
@@ -19,16 +19,19 @@ export interface SwitcherHost {
   readonly raft: Raft;
   readonly versions: Versions;
   appliedIndex(): LogIndex;
-  /** Calls {@link Switcher.rehearse} on another member. The result is the error message, if that fails. */
-  askToRehearse(id: NodeId, signal: AbortSignal): Promise<CallOutcome>;
+  /** See `MigrationComparison.run`. */
+  compare(ids: readonly NodeId[], version: number, signal: AbortSignal): Promise<void>;
   scheduleStep(): void;
   failed(what: string, error: unknown): void;
 }
 
 /** One attempt of a leader to get ready for a switch. */
 interface Preparation {
-  /** The members whose rehearsal has passed. */
-  readonly passed: Set<NodeId>;
+  /** The version to switch to. */
+  readonly version: number;
+  /** The members whose results have been compared. */
+  compared: readonly NodeId[];
+  readonly ended: AbortController;
   /** The backlog at the start of the last rehearsal that calls did not wait for. */
   lastBacklogMs?: number;
   /** Why the previous attempt failed, and how long this one waits to begin. */
@@ -37,7 +40,9 @@ interface Preparation {
   isBusy: boolean;
 }
 
-class NotReadyError extends Error {}
+function preparationFor(version: number): Preparation {
+  return { version, compared: [], ended: new AbortController(), isBusy: false };
+}
 
 /**
  * Rehearses the migration of a running node, and switches the cluster to a definition's next version.
@@ -68,14 +73,14 @@ export class Switcher {
   /** Must run before the step's commands are appended. */
   step(now: number): void {
     const { raft, versions } = this.#host;
-    // A member with a version that this release skips has to be upgraded further.
-    if (versions.known.includes(versions.fromCommandVersion(raft.switchVersion ?? 0))) {
-      this.#preparation ??= { passed: new Set(), isBusy: false };
-      if (!this.#preparation.isBusy) this.#prepare(this.#preparation, now);
-    } else {
-      this.#preparation = undefined;
-      this.#isPostponed = raft.switchVersion !== undefined;
+    const version = versions.fromCommandVersion(raft.switchVersion ?? 0);
+    if (this.#preparation?.version !== version) {
+      this.#preparation?.ended.abort();
+      // A member with a version that this release skips has to be upgraded further.
+      this.#preparation = versions.known.includes(version) ? preparationFor(version) : undefined;
     }
+    if (this.#preparation === undefined) this.#isPostponed = raft.switchVersion !== undefined;
+    else if (!this.#preparation.isBusy) this.#prepare(this.#preparation, now);
     this.#checkCaughtUp();
     raft.postponeSwitch(this.#isPostponed);
   }
@@ -91,10 +96,6 @@ export class Switcher {
       event: 'version_switched',
       version,
     });
-  }
-
-  rehearse(): Promise<void> {
-    return this.#host.versions.rehearse(this.#isStopped);
   }
 
   /** An empty member must not report that it has caught up before it has rehearsed. */
@@ -140,29 +141,26 @@ export class Switcher {
     if (now < (preparation.beginsAt ?? now)) return;
     preparation.beginsAt = undefined;
     // Members with the same version can have different code, as while a fixed migration is being deployed.
-    const others = [...(raft.memberVersions?.keys() ?? [])].filter((id) => id !== this.#host.options.raft.id);
-    const unasked = versions.isUsed() ? others.filter((id) => !preparation.passed.has(id)) : [];
-    if (unasked.length > 0) return this.#run(preparation, Promise.all(unasked.map((id) => this.#ask(preparation, id))));
+    const ids = [...raft.memberVersions!.keys()];
+    if (versions.isUsed() && ids.length > 1 && ids.some((id) => !preparation.compared.includes(id))) {
+      const comparison = this.#host.compare(ids, preparation.version, preparation.ended.signal);
+      return this.#run(
+        preparation,
+        comparison.then(() => (preparation.compared = ids)),
+      );
+    }
     const backlogMs = versions.backlogMs();
     // The first call after the restart of a single node must see the new version.
-    const mayWait = backlogMs <= MAX_WAIT_MS || others.length === 0;
+    const mayWait = backlogMs <= MAX_WAIT_MS || ids.length === 1;
     this.#isPostponed = !mayWait;
     // Without the wait, a pass leaves what was written meanwhile. Once passes stop gaining, the switch takes that risk.
     const isGaining = preparation.lastBacklogMs === undefined || backlogMs < preparation.lastBacklogMs / 2;
     if (mayWait && appliedIndex() < raft.lastIndex) return;
     if (backlogMs > 0 && (mayWait || isGaining)) {
       if (!mayWait) preparation.lastBacklogMs = backlogMs;
-      return this.#run(preparation, this.rehearse());
+      return this.#run(preparation, versions.rehearse(this.#isStopped));
     }
     raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
-  }
-
-  async #ask(preparation: Preparation, id: NodeId): Promise<void> {
-    const outcome = await this.#host.askToRehearse(id, this.#stopped.signal);
-    if (outcome.kind === 'error') throw new NotReadyError(`node ${id} cannot rehearse: ${outcome.error.message}`);
-    if (outcome.kind !== 'result') throw new NotReadyError(`node ${id} has not responded to the request to rehearse`);
-    if (typeof outcome.value === 'string') throw new Error(`on node ${id}: ${outcome.value}`);
-    preparation.passed.add(id);
   }
 
   #run(preparation: Preparation, work: Promise<unknown>): void {
@@ -185,6 +183,6 @@ export class Switcher {
     const delayMs = Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, 2 * (preparation.failure?.delayMs ?? 0)));
     const beginsAt = options.clock.now() + delayMs;
     // Start over, because members may be redeployed and data may change before the retry.
-    this.#preparation = { passed: new Set(), isBusy: false, failure: { message, delayMs }, beginsAt };
+    this.#preparation = { ...preparationFor(preparation.version), failure: { message, delayMs }, beginsAt };
   }
 }

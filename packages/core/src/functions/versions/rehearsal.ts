@@ -1,0 +1,142 @@
+import type { Clock } from '../../clock.js';
+import type { MigrationDigest } from '../../node/machine/versions.js';
+import { hashText } from '../../serializer/fingerprint.js';
+import type { Store } from '../model.js';
+import { pacer } from '../pacer.js';
+import type { Chain } from './chain.js';
+import { checkDeterminism, rehearse } from './migration.js';
+import type { Fingerprints } from './migration.js';
+
+/** Beyond this many changed objects, the next pass covers all of them. */
+const MAX_TRACKED_KEYS = 100_000;
+const MIN_MS_PER_KEY = 0.01;
+/** The check for determinism blocks the event loop for about twice as long as one object takes. */
+const MAX_SAMPLE_MS = 50;
+/** Replicas that already differ in a few objects can still compare the other buckets. */
+const BUCKETS = 256;
+
+interface Pass {
+  /** Undefined for all keys. */
+  readonly keys: ReadonlySet<string> | undefined;
+  /** Copies of the states that have changed since the pass was requested. Undefined if the object did not exist. */
+  readonly saved: Map<string, Promise<unknown>>;
+}
+
+/**
+ * Tries the migrations of a chain on copies of a store's states, while commands continue.
+ *
+ * It keeps each object's fingerprints, so a later pass covers only what has changed. Members thus compare results that they
+ * computed at their different start times, which also reveals a migration that rounds the time to seconds.
+ */
+export class Rehearsal {
+  /** Set if a pass has failed or was canceled. The fingerprints are then incomplete. */
+  isAbandoned = false;
+  readonly #chain: Chain;
+  readonly #store: Store;
+  readonly #clock: Clock | undefined;
+  readonly #buckets = new Map<number, Map<string, Fingerprints>>();
+  readonly #passes = new Set<Pass>();
+  #lastPass: Promise<unknown> | undefined;
+  /** The keys that have changed since the last pass was requested, or undefined for all keys. */
+  #changed: Set<string> | undefined;
+  #msPerKey = Number.POSITIVE_INFINITY;
+
+  constructor(chain: Chain, store: Store, clock: Clock | undefined) {
+    this.#chain = chain;
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** See `Versions.backlogMs`. */
+  get backlogMs(): number {
+    if (this.isAbandoned || this.#passes.size > 0 || this.#changed === undefined) return Number.POSITIVE_INFINITY;
+    return this.#changed.size && this.#changed.size * this.#msPerKey;
+  }
+
+  willChange(key: string): void {
+    if ((this.#changed?.add(key).size ?? 0) > MAX_TRACKED_KEYS) this.#changed = undefined;
+    for (const pass of this.#passes) this.#save(pass, key);
+  }
+
+  /** Covers the state at the time of this call. Passes run one at a time. Resolves with undefined if it is abandoned. */
+  run(isCanceled: () => boolean, delay?: Promise<void>): Promise<MigrationDigest | undefined> {
+    const pass: Pass = { keys: this.#changed, saved: new Map() };
+    const keys = pass.keys ? [...pass.keys] : this.#store.items().map(({ key }) => key);
+    this.#changed = new Set();
+    this.#passes.add(pass);
+    const requestedAt = this.#now;
+    // Start to copy a single state now, in slices. The next command would have to do it in one step.
+    if (!this.#chain[0]!.isKeyed) this.#save(pass, '');
+    const result = Promise.all([this.#lastPass, delay])
+      .then(() => this.#run(pass, keys, isCanceled, this.#chain[0]!.isKeyed ? this.#now : requestedAt))
+      .catch((error: unknown) => {
+        this.isAbandoned = true;
+        throw error;
+      })
+      .finally(() => this.#passes.delete(pass));
+    return (this.#lastPass = result);
+  }
+
+  get #now(): number {
+    return this.#clock?.now() ?? 0;
+  }
+
+  #save({ keys, saved }: Pass, key: string): void {
+    if (saved.has(key) || keys?.has(key) === false) return;
+    const copy = this.#store.copy(key);
+    copy.catch(() => 'the pass fails when it reaches this key');
+    saved.set(key, copy);
+  }
+
+  async #run(
+    pass: Pass,
+    keys: readonly string[],
+    isCanceled: () => boolean,
+    startedAt: number,
+  ): Promise<MigrationDigest | undefined> {
+    const pace = pacer(this.#clock);
+    const hasEnded = (): boolean => (this.isAbandoned ||= isCanceled());
+    if (pass.keys === undefined) this.#buckets.clear();
+    for (const key of keys) {
+      if (hasEnded()) return undefined;
+      const state = await (pass.saved.get(key) ?? this.#store.copy(key));
+      const bucket = this.#bucketOf(key);
+      bucket.delete(key);
+      if (state === undefined) continue;
+      const steps = rehearse(this.#chain, { key, state });
+      let step = steps.next();
+      for (; step.done !== true; step = steps.next()) {
+        const pause = pace();
+        if (pause !== undefined) await pause;
+        if (hasEnded()) return undefined;
+      }
+      bucket.set(key, step.value);
+    }
+    if (hasEnded()) return undefined;
+    if (keys.length > 0) {
+      this.#msPerKey = Math.max(MIN_MS_PER_KEY, (this.#now - startedAt) / keys.length);
+      const sample = this.#store.get(keys[0]!);
+      if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS) checkDeterminism(this.#chain, sample);
+    }
+    return this.#digest();
+  }
+
+  #bucketOf(key: string): Map<string, Fingerprints> {
+    const number = (hashText(key) >>> 0) % BUCKETS;
+    if (!this.#buckets.has(number)) this.#buckets.set(number, new Map());
+    return this.#buckets.get(number)!;
+  }
+
+  #digest(): MigrationDigest {
+    const digest: Record<string, number> = {};
+    for (const [number, bucket] of this.#buckets) {
+      let [before, after] = [0, 0];
+      for (const each of bucket.values()) {
+        before ^= each.before;
+        after ^= each.after;
+      }
+      digest[`${number}:${before}`] = after;
+    }
+    return digest;
+  }
+}

@@ -1,0 +1,72 @@
+import { isCollection, isInstance } from '../util/realms.js';
+import { bytesOf, isBinary, isObject } from './objects.js';
+import type { Slices } from './slices.js';
+
+/** The values in one slice. */
+const SLICE_VALUES = 1000;
+
+/**
+ * A 32-bit hash of a value's data, which ignores which objects are shared. Unlike a digest, it accepts any value, such as a
+ * class instance, and is cheap enough to compute and keep for each of a million objects. It cannot see private fields.
+ */
+export function* fingerprint(root: unknown): Slices<number> {
+  /** An object that is still being visited has its depth here, which identifies it in a cycle. */
+  const known = new Map<unknown, number>();
+  const stack = [{ value: undefined as unknown, parts: [root] as ArrayLike<unknown>, next: 0, hash: 0 }];
+  for (let count = 1; ; count++) {
+    if (count % SLICE_VALUES === 0) yield;
+    const top = stack.at(-1)!;
+    if (top.next === top.parts.length) {
+      known.set(stack.pop()!.value, top.hash);
+      const parent = stack.at(-1);
+      if (parent === undefined) return top.hash;
+      parent.hash = mix(parent.hash, top.hash);
+      continue;
+    }
+    const value = top.parts[top.next++];
+    const hash = isObject(value) ? known.get(value) : hashText(String(value), hashText(typeof value));
+    if (hash !== undefined) top.hash = mix(top.hash, hash);
+    else known.set(value, stack.push({ value, parts: partsOf(value as object), next: 0, hash: kindOf(value) }));
+  }
+}
+
+const kindOf = (value: unknown): number => (Array.isArray(value) ? 1 : 2);
+
+function partsOf(value: object): ArrayLike<unknown> {
+  if (Array.isArray(value)) return value;
+  if (isBinary(value)) return [bytesOf(value).reduce(mix, 0)];
+  if (isCollection(value)) return [...value];
+  if (isInstance(value, Date)) return [value.getTime()];
+  const parts: unknown[] = [];
+  for (const key of Object.keys(value)) parts.push(key, Reflect.get(value, key));
+  return parts;
+}
+
+/** Whether a value has at most `limit` keys and values, at any depth. A long string counts as several. */
+export function isSmall(root: unknown, limit: number): boolean {
+  const objects = new Set<object>([[root]]);
+  let size = 0;
+  for (const object of objects) {
+    const parts = partsOf(object);
+    size += isBinary(object) ? object.byteLength / 100 : parts.length;
+    for (let at = 0; at < parts.length && size <= limit; at++) {
+      const part = parts[at];
+      if (isObject(part)) objects.add(part);
+      else if (typeof part === 'string') size += Math.floor(part.length / 100);
+    }
+    if (size > limit) return false;
+  }
+  return true;
+}
+
+export function hashText(text: string, seed: number = 0): number {
+  let hash = seed;
+  for (let at = 0; at < text.length; at++) hash = mix(hash, text.charCodeAt(at));
+  return hash;
+}
+
+/** Each step can be undone, so a change of only one argument always changes the result. */
+export function mix(hash: number, value: number): number {
+  const product = Math.imul((Math.imul(hash, 0x2c1b3c6d) + 1) ^ value, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
