@@ -24,6 +24,8 @@ import { SnapshotSender } from './transfer/sender.js';
 export const changesState = (entry: Entry): boolean =>
   entry.type === EntryType.command || entry.type === EntryType.sessionCommand || switchKindOf(entry) !== undefined;
 
+export const isMigration = (entry: Entry): boolean => switchKindOf(entry) === 'migrate';
+
 /** Coordinates taking snapshots, sending them to followers, and receiving and installing them from the leader. */
 export class Snapshots {
   readonly digests: Digests;
@@ -79,6 +81,8 @@ export class Snapshots {
     );
     this.installer = new SnapshotInstaller(host, this.#taker);
     if (needsSnapshot === true) this.installer.hideMachine();
+    // An idle follower may never apply another entry.
+    if (baseline.hasMigration === true) host.enqueue(() => this.#taker.applied(0, 0, true));
     this.#receiver = new SnapshotReceiver(
       {
         clock,
@@ -132,7 +136,8 @@ export class Snapshots {
       bytes += entry.data.length;
       if (changesState(entry)) this.commandIndex = entry.index;
     }
-    this.#taker.applied(entries.length, bytes);
+    // A switch ends its batch.
+    this.#taker.applied(entries.length, bytes, isMigration(entries.at(-1)!));
   }
 
   /** Bytes of a snapshot that the follower has acknowledged; undefined when none is being sent to it. */

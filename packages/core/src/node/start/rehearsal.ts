@@ -2,7 +2,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
 import { replayLog } from '../commands/replay.js';
 import { latestOf } from '../machine/versions.js';
-import { changesState } from '../snapshots/snapshots.js';
+import { changesState, isMigration } from '../snapshots/snapshots.js';
 import type { Starting, Startup } from '../starting.js';
 import { rehearseFirst } from '../versions/first-rehearsal.js';
 
@@ -27,6 +27,7 @@ export async function rehearseAtStart(starting: Starting, startup: Startup): Pro
       for (const entry of entries) {
         baseline.bytes += entry.data.length;
         if (changesState(entry)) baseline.commandIndex = entry.index;
+        baseline.hasMigration ||= isMigration(entry);
       }
     },
   });

@@ -4,7 +4,7 @@ import type { StoredSnapshot } from '../restore.js';
 // When a node takes a snapshot that nobody has requested. `node/README.md` explains each reason.
 
 export type RequestReason = 'manual' | 'backup' | 'follower' | 'corruption' | 'founding';
-type DueReason = 'threshold' | 'disk_full' | 'first_checkpoint' | 'expired' | 'early' | 'stop';
+type DueReason = 'threshold' | 'disk_full' | 'first_checkpoint' | 'expired' | 'migration' | 'early' | 'stop';
 
 export interface SnapshotPlan {
   readonly reason: RequestReason | DueReason;
@@ -45,6 +45,8 @@ export interface SnapshotFacts {
   /** The entries that were applied since the log was last compacted. */
   readonly logEntries: number;
   readonly logBytes: number;
+  /** Whether one of them has migrated the state, so that a replay would need the previous version of the definition. */
+  readonly logHasMigration: boolean;
   /** The entries that were applied since the last attempt at a snapshot, and when that attempt ended. */
   readonly newEntries: number;
   readonly attemptedAt: number;
@@ -100,6 +102,7 @@ export function nextSnapshot(facts: SnapshotFacts, now: number): Decision {
   if (kind === 'checkpoint' && (stored === undefined || stored.stateIndex === 0)) reason = 'first_checkpoint';
   else if (expiresAt <= now && kind !== kindOf(stored)) reason = 'expired';
   else if (isLogStuck(facts)) reason = 'disk_full';
+  else if (facts.logHasMigration && facts.options.isTakenAtStop) reason = 'migration';
   else if (reachesThreshold(facts, now)) reason = 'threshold';
   return reason === undefined ? (later ?? early(facts, now)) : { reason, kind, compacts: true };
 }

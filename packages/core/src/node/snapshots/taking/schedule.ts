@@ -22,6 +22,7 @@ export interface SnapshotBaseline extends Position {
   readonly covered: number;
   /** The last command that was applied during startup, if any. */
   readonly commandIndex?: LogIndex;
+  readonly hasMigration?: boolean;
 }
 
 export interface ScheduleHost {
@@ -47,6 +48,8 @@ export class SnapshotSchedule {
   #isKept = false;
   #previous: SnapshotFacts['previous'];
   #compacted: Position = { entries: 0, bytes: 0 };
+  /** `position.entries` after the last migration, or 0. */
+  #migrated = 0;
   #attempt: { readonly entries: number; readonly at: number };
   /** Entries that early snapshots kept before this node started. They count too, or restarts would let the log grow. */
   #inherited: number;
@@ -81,8 +84,9 @@ export class SnapshotSchedule {
     return undefined;
   }
 
-  applied(entries: number, bytes: number): void {
+  applied(entries: number, bytes: number, hasMigration: boolean = false): void {
     this.position = { entries: this.position.entries + entries, bytes: this.position.bytes + bytes };
+    if (hasMigration) this.#migrated = this.position.entries;
   }
 
   /** Records a snapshot of the state at `position`. */
@@ -151,6 +155,7 @@ export class SnapshotSchedule {
       previous: this.#previous,
       logEntries: entries + this.#inherited,
       logBytes: (position.bytes - this.#compacted.bytes) * (1 + this.#inherited / Math.max(entries, MIN_SAMPLE)),
+      logHasMigration: this.#migrated > this.#compacted.entries,
       newEntries: position.entries - this.#attempt.entries,
       attemptedAt: this.#attempt.at,
       stateBytes: stored?.bytes ?? position.bytes,

@@ -99,8 +99,8 @@ export class SnapshotTaker {
     }
   }
 
-  applied(entries: number, bytes: number): void {
-    this.#schedule.applied(entries, bytes);
+  applied(entries: number, bytes: number, hasMigration: boolean): void {
+    this.#schedule.applied(entries, bytes, hasMigration);
     this.#startIfDue();
   }
 
