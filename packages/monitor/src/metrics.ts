@@ -107,6 +107,11 @@ export class Metrics {
       gauge('auto_check_skipped', '1 if automatic checks skip this node, otherwise 0', ({ autoCheckError }) =>
         Number(autoCheckError !== undefined),
       ),
+      gauge(
+        'failing_alarms',
+        'On the leader, the number of alarms that have failed and not recovered',
+        ({ stateMachineVersion }) => stateMachineVersion?.failingAlarms ?? 0,
+      ),
       gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
       gauge(
         'other_clusters',

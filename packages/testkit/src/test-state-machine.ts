@@ -110,12 +110,15 @@ class Run {
     const stop = this.#versions?.attach({
       node: { id: 'test', status: () => ({ role: 'leader', lastIndex: this.#index }), on: () => () => {}, propose },
       clock: this.#clock,
+      logTime: () => this.now,
       logger(level, message, fields) {
         if (level === 'error') failures.push(new Error(message, { cause: fields?.['error'] }));
       },
     });
     while (failures.length === 0 && this.#events.isDue(end)) {
       this.#events.runNext();
+      // An alarm is proposed only after it has been tried on a copy.
+      await new Promise<void>((resolve) => this.#clock.defer(resolve));
       await alarms;
     }
     stop?.();

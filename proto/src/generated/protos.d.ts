@@ -9126,6 +9126,9 @@ export namespace kv {
             /** StateMachineVersion error. */
             error?: (string|null);
 
+            /** StateMachineVersion failingAlarms. */
+            failingAlarms: number;
+
             /**
              * Encodes the specified StateMachineVersion message. Does not implicitly {@link kv.v1.StateMachineVersion.verify|verify} messages.
              * @param message StateMachineVersion message or plain object to encode
@@ -9164,6 +9167,9 @@ export namespace kv {
 
                 /** StateMachineVersion error */
                 error?: (string|null);
+
+                /** StateMachineVersion failingAlarms */
+                failingAlarms?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -11774,6 +11774,7 @@ export const kv = $root.kv = (() => {
             StateMachineVersion.prototype.waitingFor = $util.emptyArray;
             StateMachineVersion.prototype.isHeld = false;
             StateMachineVersion.prototype.error = null;
+            StateMachineVersion.prototype.failingAlarms = 0;
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(StateMachineVersion.prototype, "_error", ["error"]);
@@ -11793,6 +11794,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(32).bool(message.isHeld);
                 if (message.error != null && $hasOwn.call(message, "error"))
                     writer.uint32(42).string(message.error);
+                if (message.failingAlarms != null && $hasOwn.call(message, "failingAlarms") && message.failingAlarms !== 0)
+                    writer.uint32(48).uint32(message.failingAlarms);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11860,6 +11863,15 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.error = reader.stringVerify();
                             message._error = "error";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.failingAlarms = value;
+                            else
+                                delete message.failingAlarms;
                             continue;
                         }
                     }

@@ -17,7 +17,9 @@ export function clusterVersion(
   if (versions.length === 0) return undefined;
   const active = Math.max(...versions.map((version) => version.active));
   const latest = Math.max(...versions.map((version) => version.latest));
-  if (active >= latest) return { active, latest, waitingFor: [], isHeld: false };
+  const failingAlarms = leader?.stateMachineVersion?.failingAlarms;
+  const common = { active, latest, ...(failingAlarms !== undefined && { failingAlarms }) };
+  if (active >= latest) return { ...common, waitingFor: [], isHeld: false };
 
   const leaderReport = leader?.stateMachineVersion?.latest === latest ? leader.stateMachineVersion : undefined;
   // A member that is unreachable from here may have reported its version to the leader.
@@ -27,11 +29,13 @@ export function clusterVersion(
   // One member without the hold releases it.
   const isHeld = versions.every((version) => version.latest < latest || version.isHeld);
   const error = leaderReport?.error;
-  return { active, latest, waitingFor, isHeld, ...(error !== undefined && { error }) };
+  return { ...common, waitingFor, isHeld, ...(error !== undefined && { error }) };
 }
 
-export function describeVersion({ active, latest, waitingFor, isHeld, error }: StateMachineVersion): string {
-  const current = `state machine: version ${active} is active`;
+export function describeVersion(version: StateMachineVersion): string {
+  const { active, latest, waitingFor, isHeld, error, failingAlarms } = version;
+  const alarms = failingAlarms ? `; FAILING ALARMS: ${failingAlarms} (see alarm_failed in the leader's log)` : '';
+  const current = `state machine: version ${active} is active${alarms}`;
   if (active >= latest) return current;
   const members = `${waitingFor.length === 1 ? 'node' : 'nodes'} ${waitingFor.join(', ')}`;
   const delays = [

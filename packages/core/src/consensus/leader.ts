@@ -3,6 +3,7 @@ import type { Entry, LogIndex } from '../types.js';
 import { assert } from './assert.js';
 import type { ProposalRejection } from './effects.js';
 import { holdsForSwitch, isChoosingCommandVersion } from './extensions/command-version.js';
+import { awaitsTime } from './extensions/log-time.js';
 import { isFullForLong } from './extensions/disk-health.js';
 import { heartbeatDelayMs } from './extensions/idle-heartbeats.js';
 import { schedulePriorityTransfer } from './extensions/priority.js';
@@ -71,7 +72,7 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   // A transfer first waits for leader-only jobs, which may need their last commands to complete.
   if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';
   // Every release treats this reason as a request to keep the command and propose it again shortly.
-  if (isChoosingCommandVersion(state) || holdsForSwitch(state)) return 'transferring';
+  if (isChoosingCommandVersion(state) || holdsForSwitch(state) || awaitsTime(state)) return 'transferring';
   const { timeIndex, uncommittedBytes } = state.leader;
   // A command of any size fits if nothing is uncommitted, apart from its own time entry.
   const isFirst =

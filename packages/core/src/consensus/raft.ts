@@ -254,6 +254,11 @@ export class Raft extends RaftStatus {
     return state.isLeader() && appendSwitch(state, kind);
   }
 
+  /** Replaces the wall clock of this step for {@link appendTime}. While the time is undefined, a leader holds back commands. */
+  useLogTime(time: number | undefined): void {
+    this.state.logTime = time;
+  }
+
   /** Logs the wall clock of this step, if the state machine needs it. Call this before proposing a run of commands. */
   appendTime(now: number): void {
     appendTime(this.#at(now));

@@ -51,6 +51,8 @@ export class RaftState {
   now: number;
   /** Wall-clock time of the current step, in milliseconds. Equals `now` if the host provides no wall clock. */
   wallNow: number;
+  /** See `Raft.useLogTime`. */
+  logTime: number | undefined;
 
   // Membership (section 6).
   readonly configurations: ConfigurationLog;
@@ -164,7 +166,7 @@ export class RaftState {
       retrySequence: undefined,
     };
     this.now = now;
-    this.wallNow = now;
+    this.wallNow = this.logTime = now;
     this.electionDeadline = now;
     // A restarted node may have acknowledged a lease that is still valid, so assume it did. A new node cannot have.
     if (this.currentTerm > 1 || initial.lastIndex > 1) this.leaderContactAt = now;

@@ -87,7 +87,7 @@ export function startStep(state: RaftState, now: number, wallNow: number): void 
   // Check the cheap condition first: a step can only be this late if the previous one was at least as long ago.
   const isLate = now - state.now > max && !isQuiescent(state) && now - nextDeadline(state) > max;
   state.now = Math.max(state.now, now);
-  state.wallNow = wallNow;
+  state.wallNow = state.logTime = wallNow;
   if (!isLate) return;
   if (state.isLeader() && isIrreplaceable(state)) return;
   if (state.isLeader()) stepDown(state, 'this node paused for more than an election timeout', 'paused');

@@ -267,7 +267,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (this.#state === 'stopped') this.#detachMachine();
     };
     const { clock, logger } = this.#options;
-    this.#stopAlarms = this.#lease.inContext(() => this.#lease.traits.versions?.attach({ node: this, clock, logger }));
+    const context = { node: this, clock, logger, logTime: () => this.#driver?.logTime() };
+    this.#stopAlarms = this.#lease.inContext(() => this.#lease.traits.versions?.attach(context));
     const result = this.#attach();
     if (!isThenable(result)) return keep(result);
     onRejection(result.then(keep), (error) => this.#fail('attaching the state machine failed', error));

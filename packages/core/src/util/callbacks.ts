@@ -56,6 +56,7 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
 /** Mistakes in the application's state machine that can make replicas differ, stop or do nothing. */
 const alwaysPrinted = new Set<unknown>([
   'alarm_failed',
+  'alarm_missing',
   'clock_skew',
   'command_missing',
   'field_missing',

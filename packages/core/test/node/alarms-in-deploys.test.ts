@@ -69,21 +69,20 @@ describe('the alarm of a single state', () => {
 });
 
 test('the retry of an alarm does not wait for a clock that was an hour ahead', async () => {
-  let runs = 0;
   const stuck = defineStateMachine({
     version: 1,
     initial: bell,
     commands: { set: (state, at: number) => void (state.at = at) },
-    queries: {},
-    alarm: { at: (state) => state.at, run: () => void runs++ },
+    queries: { rings: (state) => state.rings },
+    alarm: { at: (state) => state.at, run: (state) => void state.rings++ },
   });
   t = await startTickets(stuck, ['1']);
   await t.clock.advance(3000);
   t.skews['1'] = 3_600_000;
   await t.propose('1', 'set', EPOCH);
   await t.clock.advance(50);
-  expect(runs).toBe(1);
+  expect(await t.read('1', 'rings')).toBe(1);
   t.skews['1'] = 0;
   await t.clock.advance(2000);
-  expect(runs).toBeGreaterThan(1);
+  expect(await t.read('1', 'rings')).toBeGreaterThan(1);
 });

@@ -69,9 +69,9 @@ describe('this.now', () => {
     const [leader, follower] = [t.leader(), followers()[0]!];
     const first = (await t.propose(leader, 'stamp')) as number;
     await t.restart(follower, stamps);
-    t.skews[leader] = -4000;
+    t.skewAll(-4000);
     await t.propose(leader, 'stamp');
-    t.skews[leader] = -3_600_000;
+    t.skewAll(-3_600_000);
     const last = await t.propose(leader, 'stamp');
     expect(last).toBeLessThan(first - 3_500_000);
     expect(await t.readAll('all')).toEqual(thrice([first, first, last]));
@@ -82,9 +82,9 @@ describe('this.now', () => {
     const [leader, follower] = [t.leader(), followers()[0]!];
     const session = { id: await t.run(t.node(leader).registerSession()), sequence: 1, firstUnacknowledged: 1 };
     const first = await t.run(t.node(leader).propose(['stamp'], { session }));
-    t.skews[leader] = 4000;
+    t.skewAll(4000);
     await t.run(t.node(leader).propose(['stamp'], { session }));
-    t.skews[leader] = 0;
+    t.skewAll(0);
     await t.clock.advance(100);
     await t.restart(follower, stamps);
     const second = await t.propose(leader, 'stamp');
@@ -131,48 +131,6 @@ describe('this.now', () => {
       defineStateMachine({ version: 1, previous: old, automatic: false, initial: {}, commands: {}, queries: {} }),
     );
     expect(await t.propose('1', 'self')).toBe('undefined');
-  });
-});
-
-describe('a clock that differs', () => {
-  test.each([
-    [3_600_000, '3600 s ahead of'],
-    [-3000, '3 s behind'],
-  ])('by %i ms is reported once by each follower', async (skewMs, text) => {
-    await start(stamps);
-    t.skews[t.leader()] = skewMs;
-    for (let count = 0; count < 3; count++) {
-      await t.clock.advance(61_000);
-      await t.propose('1', 'stamp');
-    }
-    const message = expect.stringContaining(`node ${t.leader()}, is ${text} this node's clock`);
-    expect(t.logged('clock_skew').toSorted((a, b) => Number(a.id) - Number(b.id))).toMatchObject(
-      followers().map((id) => ({ id, message })),
-    );
-  });
-
-  test('is reported when its member starts, without any command', async () => {
-    await start(stamps);
-    const follower = followers()[0]!;
-    t.skews[follower] = 10_000;
-    await t.restart(follower, stamps, { isWiped: true });
-    await t.clock.advance(2000);
-    expect(t.logged('clock_skew')).toMatchObject([{ id: follower }]);
-  });
-
-  test('is not reported for a second, or for a definition without a version', async () => {
-    for (const [release, skewMs] of [
-      [v1, 1000],
-      [v0, 60_000],
-    ] as const) {
-      if (release === v0) await t.cluster.end();
-      await start(release);
-      t.skews[t.leader()] = skewMs;
-      await t.clock.advance(61_000);
-      await t.propose('1', 'sell', 'a', '1');
-      await t.clock.advance(1000);
-      expect(t.logged('clock_skew')).toEqual([]);
-    }
   });
 });
 

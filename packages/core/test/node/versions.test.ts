@@ -231,7 +231,25 @@ describe('a release without previous', () => {
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@0']));
   });
 
-  test('starts after a member has replayed the switch at its start, and stopped cleanly', async () => {
+  test('needs no stop, because a snapshot follows the switch', async () => {
+    t = await startTickets(v0);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.deploy(v1);
+    for (const id of ['1', '2', '3']) expect(t.node(id).status().snapshotIndex).toBe(t.node(id).status().lastIndex);
+  });
+
+  test('gets no such snapshot in a new cluster, or if snapshots are off', async () => {
+    t = await startTickets(v1, ['1']);
+    await t.propose('1', 'sell', 'a', '1');
+    await t.clock.advance(1000);
+    expect(t.node('1').status().snapshotIndex).toBe(0);
+    await t.restart('1', v2, noSnapshots);
+    const { snapshotIndex } = t.node('1').status();
+    await t.clock.advance(3000);
+    expect(t.node('1').status()).toMatchObject({ snapshotIndex, stateMachineVersion: { active: 2 } });
+  });
+
+  test('starts after a member has replayed the switch at its start', async () => {
     t = await startTickets(v0, undefined, noSnapshots);
     await t.propose('1', 'sell', 'a', '1');
     await t.deploy(v1);
@@ -239,6 +257,8 @@ describe('a release without previous', () => {
     await t.run(t.node('1').registerSession());
     await t.clock.advance(500);
     await t.restart('2', v1, { snapshotThresholdEntries: undefined, snapshotThresholdBytes: undefined });
+    await t.clock.advance(500);
+    expect(t.node('2').status().snapshotIndex).toBeGreaterThan(0);
     await t.restart('2', alone);
     expect(await t.read('2', 'sold', 'a')).toEqual(['1@0']);
   });
@@ -275,11 +295,11 @@ test('members agree on the time if a leader has logged it before the first switc
   await t.propose('1', 'sell', 'a', '1');
   await t.deploy(next);
   const leader = t.leader();
-  t.skews[leader] = 4000;
+  t.skewAll(4000);
   await t.propose(leader, 'sell', 'a', '2');
   await t.clock.advance(100);
   await t.restart(leader === '1' ? '2' : '1', next);
-  t.skews[leader] = 0;
+  t.skewAll(0);
   await t.clock.advance(500);
   expect(await t.propose(leader, 'now')).toBe(Math.floor(t.wallNow()));
   expect((await t.run(t.node(leader).check())).ok).toBe(true);
@@ -437,7 +457,7 @@ describe('a faulty migration', () => {
     const flaky = v3With({
       migrate: (old: { sold: string[] }) => ({ seats: isBroken ? rejectBad(old.sold) : old.sold }),
     });
-    t = await startTickets(v2);
+    t = await startTickets(v2, undefined, noSnapshots);
     await t.propose('1', 'sell', 'b', 'bad');
     await t.deploy(flaky);
     isBroken = true;
@@ -466,9 +486,10 @@ test.each([
   [300, 'during@0'],
 ])('a command waits for the last rehearsal only if that is short (%i ms)', async (durationMs, sold) => {
   const onMigrate: (() => void)[] = [];
-  function migrate(id: string, old: object) {
+  const onLastPass: (() => void)[] = [];
+  function migrate(id: string, old: { shows: object }) {
     t.clock.stall(durationMs);
-    if (id === t.leader()) onMigrate.pop()?.();
+    if (id === t.leader()) ('c' in old.shows ? onLastPass : onMigrate).pop()?.();
     return { ...old, migrations: 1 };
   }
   t = await startTickets(v0, undefined, { electionTimeoutMs: { min: 2000, max: 4000 } });
@@ -478,7 +499,9 @@ test.each([
   await t.clock.advance(10_000);
   await t.propose('1', 'sell', 'a', '2');
   const session = await t.run(t.node(t.leader()).openSession());
-  onMigrate.push(() => void session.propose(['sell', 'b', 'during']));
+  // A write during the comparison leaves something for the last pass.
+  onMigrate.push(() => void session.propose(['sell', 'c', '1']));
+  onLastPass.push(() => void session.propose(['sell', 'b', 'during']));
   void watch(t.node(t.leader()).propose(['now']));
   await t.clock.advance(3000);
   expect(await t.readAll('sold', 'b')).toEqual(thrice([sold]));
@@ -486,7 +509,7 @@ test.each([
 
 test('objects migrate on first use', async () => {
   let count = 0;
-  t = await startTickets(v2, ['1']);
+  t = await startTickets(v2, ['1'], noSnapshots);
   await t.run(t.node('1').proposeMany(Array.from({ length: 2000 }, (_, key) => ['sell', `${key}`, '1'])));
   await t.restart('1', v3With({ migrate: (old: { sold: string[] }) => (count++, { seats: old.sold }) }));
   expect(count).toBeGreaterThanOrEqual(2000);

@@ -295,7 +295,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
   }
 }
 
-function appContext(context: AttachContext): AttachContext {
+function appContext<Context extends AttachContext>(context: Context): Context {
   const { node } = context;
   return {
     ...context,

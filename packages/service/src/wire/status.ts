@@ -26,7 +26,12 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
 }
 
 function versionToProto(version: StateMachineVersion): kvV1.StateMachineVersion.$Properties {
-  return { ...version, waitingFor: [...version.waitingFor], error: version.error ?? null };
+  return {
+    ...version,
+    waitingFor: [...version.waitingFor],
+    error: version.error ?? null,
+    failingAlarms: version.failingAlarms ?? 0,
+  };
 }
 
 function autopilotToProto(status: AutopilotStatus): kvV1.AutopilotStatus.$Properties {
@@ -86,8 +91,16 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
   };
 }
 
-function versionFrom({ active, latest, waitingFor, isHeld, error }: kvV1.StateMachineVersion): StateMachineVersion {
-  return { active, latest, waitingFor, isHeld, ...(typeof error === 'string' && { error }) };
+function versionFrom(version: kvV1.StateMachineVersion): StateMachineVersion {
+  const { active, latest, waitingFor, isHeld, error, failingAlarms } = version;
+  return {
+    active,
+    latest,
+    waitingFor,
+    isHeld,
+    ...(typeof error === 'string' && { error }),
+    ...(failingAlarms > 0 && { failingAlarms }),
+  };
 }
 
 function peerFrom(peer: kvV1.PeerStatus): ServerStatus['peers'][number] {

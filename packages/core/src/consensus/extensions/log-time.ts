@@ -13,14 +13,17 @@ import { supportsVersion } from './version-pairs.js';
 
 const TIME_BYTES = 8;
 
+const logsTime = ({ configuration, options: { versionedFrom } }: RaftState): boolean =>
+  versionedFrom !== undefined && supportsVersion(configuration.commandVersion ?? 0, versionedFrom);
+
+/** Whether commands have to wait until the host has compared its clock with those of the other voters. */
+export const awaitsTime = (state: RaftState): boolean => state.logTime === undefined && logsTime(state);
+
 /** Call this before appending a run of commands. It appends nothing if the log already has the current millisecond. */
 export function appendTime(state: RaftState): void {
-  const { versionedFrom } = state.options;
-  if (versionedFrom === undefined || !state.isLeader()) return;
-  const time = Math.floor(state.wallNow);
-  if (time === state.leader.loggedTime || !supportsVersion(state.configuration.commandVersion ?? 0, versionedFrom))
-    return;
-  if (validateProposal(state, 0) !== undefined) return;
+  if (!logsTime(state) || !state.isLeader() || state.logTime === undefined) return;
+  const time = Math.floor(state.logTime);
+  if (time === state.leader.loggedTime || validateProposal(state, 0) !== undefined) return;
   const data = new Uint8Array(TIME_BYTES);
   new DataView(data.buffer).setFloat64(0, time);
   state.leader.timeIndex = appendEntry(state, EntryType.empty, data);

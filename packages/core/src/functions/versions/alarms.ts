@@ -1,10 +1,11 @@
-import { wallTimeOf } from '../../clock.js';
 import type { Timer } from '../../clock.js';
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
-import type { ChangeObserver, Changes, Scope } from '../../node/machine/changes.js';
-import type { AttachContext } from '../../state-machine.js';
+import type { ChangeObserver, Scope } from '../../node/machine/changes.js';
+import type { AlarmContext } from '../../node/machine/versions.js';
 import { Heap } from '../../util/heap.js';
 import { describeThrown } from '../../util/thrown.js';
+import { AlarmSource } from './alarm-source.js';
+import type { VersionedState } from './state.js';
 
 /** Changed objects are collected for at least this long, so that a busy object is looked at once for many commands. */
 const MIN_COLLECT_MS = 10;
@@ -15,6 +16,7 @@ const SLICE_MS = 5;
 const MAX_IN_FLIGHT = 500;
 const MIN_RETRY_MS = 100;
 const MAX_RETRY_MS = 60_000;
+const RETRY_REST_FACTOR = 20;
 /** How soon a jump of the wall clock is noticed, and a proposal is repeated that did not reach the state machine. */
 const POLL_MS = 1000;
 /** A deadline that has not moved after this many runs is reported. */
@@ -22,34 +24,42 @@ const STUCK_RUNS = 5;
 /** A deadline that moves, but is still in the past after this many runs in a row, is reported and slowed down. */
 const RUNAWAY_RUNS = 1000;
 
-export interface AlarmSource {
-  isEnabled(): boolean;
-  keys(): string[];
-  /** Infinity if the object has no deadline, or does not exist. */
-  deadlineOf(key: string): number;
-  commandOf(key: string): unknown;
+type Outcome = 'returned' | 'threw' | 'unknown';
+
+interface Attempts {
+  /** How often the alarm has run without moving the deadline. */
+  readonly runs: number;
+  /** How often in a row it has moved the deadline to a time that had already passed. */
+  readonly overdueRuns: number;
+  readonly hasThrown: boolean;
 }
+
+const NO_ATTEMPTS: Attempts = { runs: 0, overdueRuns: 0, hasThrown: false };
 
 interface Alarm {
   readonly key: string;
   deadline: number;
   /** When to propose the command. Later than the deadline for a retry, and earlier if the deadline has been postponed. */
-  dueAt: number;
-  /** How often the command has been applied without moving the deadline. */
-  runs: number;
-  /** How often in a row it has moved the deadline to a time that had already passed. */
-  readonly overdueRuns: number;
+  readonly dueAt: number;
+  readonly attempts: Attempts;
   /** The position in the heap, or undefined while the command is in flight. */
   position: number | undefined;
 }
 
-/** Runs the alarms while the node leads. Returns the function that stops them. */
-export function attachAlarms(context: AttachContext, changes: Changes, source: AlarmSource): () => void {
+export interface Alarms {
+  failing(): number;
+  readonly stop: () => void;
+}
+
+/** Runs the alarms while the node leads. */
+export function attachAlarms(context: AlarmContext, state: VersionedState): Alarms {
+  const { changes } = state;
   let alarms: LeaderAlarms | undefined;
   let isLeader = false;
   const restart = (): void => {
     alarms?.stop();
-    alarms = isLeader && source.isEnabled() ? new LeaderAlarms(context, source) : undefined;
+    const isEnabled = isLeader && state.version > 0 && state.model.definition.alarm !== undefined;
+    alarms = isEnabled ? new LeaderAlarms(context, new AlarmSource(state)) : undefined;
   };
   const setRole = ({ role }: { readonly role: string }): void => {
     isLeader = role === 'leader';
@@ -59,16 +69,19 @@ export function attachAlarms(context: AttachContext, changes: Changes, source: A
   const unsubscribe = context.node.on('role', setRole);
   changes.observers.add(observer);
   setRole(context.node.status());
-  return () => {
-    unsubscribe();
-    changes.observers.delete(observer);
-    setRole({ role: 'stopped' });
+  return {
+    failing: () => alarms?.failing ?? 0,
+    stop() {
+      unsubscribe();
+      changes.observers.delete(observer);
+      setRole({ role: 'stopped' });
+    },
   };
 }
 
 /** The leader's index of deadlines. It is derived from the state, so nothing here is stored or has to be deterministic. */
 class LeaderAlarms {
-  readonly #context: AttachContext;
+  readonly #context: AlarmContext;
   readonly #source: AlarmSource;
   readonly #byKey = new Map<string, Alarm>();
   readonly #heap = new Heap<Alarm>(
@@ -78,19 +91,26 @@ class LeaderAlarms {
   /** The objects that existed at the start and have not been looked at. Undefined before the first step. */
   #unseen: string[] | undefined;
   readonly #changed = new Set<string>();
+  /** The objects whose `run` fails, and those whose `at` fails. */
+  readonly #failing = new Set<string>();
+  readonly #withoutDeadline = new Set<string>();
   #collectMs = MIN_COLLECT_MS;
   #inFlight = 0;
-  #lastWallNow = Number.NEGATIVE_INFINITY;
+  #lastTime = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #wakeAt = Number.POSITIVE_INFINITY;
   #isStopped = false;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #unlogged = 0;
 
-  constructor(context: AttachContext, source: AlarmSource) {
+  constructor(context: AlarmContext, source: AlarmSource) {
     this.#context = context;
     this.#source = source;
     this.#wakeIn(0);
+  }
+
+  get failing(): number {
+    return this.#failing.size + this.#withoutDeadline.size;
   }
 
   changed(scope: Scope): void {
@@ -126,13 +146,15 @@ class LeaderAlarms {
     const refreshedAt = clock.now();
     this.#collectMs = Math.min(MAX_COLLECT_MS, Math.max(MIN_COLLECT_MS, REST_FACTOR * (refreshedAt - startedAt)));
     while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!);
-    // The log has whole milliseconds.
-    const now = Math.floor(this.#wallNow());
+    const now = this.#logTime();
+    if (now === undefined) return this.#wakeIn(MIN_COLLECT_MS);
+    const sliceEnd = clock.now() + SLICE_MS;
     while (this.#inFlight < MAX_IN_FLIGHT && (this.#heap.first?.dueAt ?? Infinity) <= now) {
       const alarm = this.#heap.first!;
       this.#heap.remove(0);
-      if (alarm.deadline > now) this.#schedule(alarm.key, alarm.deadline, alarm.deadline, 0);
-      else this.#propose(alarm);
+      if (alarm.deadline > now) this.#schedule(alarm.key, alarm.deadline);
+      else void this.#run(alarm, now);
+      if (clock.now() > sliceEnd) return this.#wakeIn(0);
     }
     if (this.#changed.size > 0 || unseen.length > 0) return this.#wakeIn(0);
     if (this.#heap.first === undefined || this.#inFlight >= MAX_IN_FLIGHT) return;
@@ -141,16 +163,18 @@ class LeaderAlarms {
   }
 
   /** A retry that was scheduled before the clock stepped back would wait for the size of that step, so it starts over. */
-  #wallNow(): number {
-    const now = wallTimeOf(this.#context.clock);
-    if (now < this.#lastWallNow) {
+  #logTime(): number | undefined {
+    const now = this.#context.logTime();
+    if (now === undefined) return undefined;
+    if (now < this.#lastTime - POLL_MS) {
       for (const alarm of this.#byKey.values()) {
         if (alarm.position === undefined || alarm.dueAt <= alarm.deadline) continue;
         this.#heap.remove(alarm.position);
-        this.#schedule(alarm.key, alarm.deadline, alarm.deadline, 0);
+        this.#schedule(alarm.key, alarm.deadline, alarm.deadline, alarm.attempts);
       }
     }
-    return (this.#lastWallNow = now);
+    // The log has whole milliseconds.
+    return (this.#lastTime = Math.floor(now));
   }
 
   #update(key: string): void {
@@ -163,77 +187,74 @@ class LeaderAlarms {
     if (alarm !== undefined && alarm.dueAt <= alarm.deadline && alarm.deadline < deadline && deadline < Infinity)
       return void (alarm.deadline = deadline);
     if (alarm !== undefined) this.#heap.remove(alarm.position!);
-    this.#schedule(key, deadline, deadline, 0);
+    this.#schedule(key, deadline);
   }
 
-  #schedule(key: string, deadline: number, dueAt: number, runs: number, overdueRuns = 0): void {
+  #schedule(key: string, deadline: number, dueAt = deadline, attempts = NO_ATTEMPTS): void {
+    this.#failing.delete(key);
     if (deadline === Infinity) return void this.#byKey.delete(key);
-    const alarm: Alarm = { key, deadline, dueAt, runs, overdueRuns, position: undefined };
+    if (attempts.hasThrown || attempts.runs >= STUCK_RUNS || attempts.overdueRuns >= RUNAWAY_RUNS)
+      this.#failing.add(key);
+    const alarm: Alarm = { key, deadline, dueAt, attempts, position: undefined };
     this.#byKey.set(key, alarm);
     this.#heap.add(alarm);
   }
 
   #deadlineOf(key: string): number {
     try {
+      this.#withoutDeadline.delete(key);
       return this.#source.deadlineOf(key);
     } catch (error) {
+      this.#withoutDeadline.add(key);
       this.#report(key, error);
       return Infinity;
     }
   }
 
-  #propose(alarm: Alarm): void {
+  async #run(alarm: Alarm, startedAt: number): Promise<void> {
     const { logger, node } = this.#context;
+    const { attempts, deadline, key } = alarm;
+    let outcome: Outcome = 'returned';
     alarm.position = undefined;
     this.#inFlight++;
-    node.propose(this.#source.commandOf(alarm.key)).then(
-      () => this.#finish(alarm, 'returned'),
-      (error: unknown) => {
-        // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.
-        if (this.#isStopped) return;
-        const isOwnFault = error instanceof CommandRejectedError || error instanceof InvalidArgumentError;
-        if (isOwnFault) this.#report(alarm.key, error);
-        // The node already reports why it cannot commit.
-        else logger('debug', `failed to propose an alarm: ${describeThrown(error)}`, { error });
-        this.#finish(alarm, isOwnFault ? 'threw' : 'unknown');
-      },
-    );
-  }
-
-  #finish(alarm: Alarm, outcome: 'returned' | 'threw' | 'unknown'): void {
+    try {
+      await this.#source.tryOnCopy(key, { now: startedAt, deadline, hasThrown: attempts.hasThrown });
+      if (!this.#isStopped) await node.propose(this.#source.commandOf(key));
+    } catch (error) {
+      // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.
+      if (this.#isStopped) return;
+      outcome = error instanceof CommandRejectedError || error instanceof InvalidArgumentError ? 'threw' : 'unknown';
+      if (outcome === 'threw') this.#report(key, error);
+      // The node already reports why it cannot commit.
+      else logger('debug', `failed to propose an alarm: ${describeThrown(error)}`, { error });
+    }
     if (this.#isStopped) return;
-    const { key } = alarm;
     this.#inFlight--;
     this.#wakeIn(0);
+    this.#reschedule(alarm, outcome, startedAt);
+  }
+
+  #reschedule({ attempts, deadline: previous, key }: Alarm, outcome: Outcome, startedAt: number): void {
     const deadline = this.#deadlineOf(key);
-    const now = this.#wallNow();
-    // This also covers a clock that has stepped back since the proposal.
-    if (deadline > now) return this.#schedule(key, deadline, deadline, 0);
-    if (deadline !== alarm.deadline) {
-      const overdueRuns = alarm.overdueRuns + 1;
-      if (overdueRuns === RUNAWAY_RUNS)
-        this.#report(
-          key,
-          new Error(
-            `its deadline is still in the past after ${overdueRuns} runs; set it from this.now, in milliseconds`,
-          ),
-        );
-      return this.#schedule(key, deadline, overdueRuns < RUNAWAY_RUNS ? deadline : now + MIN_RETRY_MS, 0, overdueRuns);
+    const now = this.#logTime() ?? startedAt;
+    const hasThrown = outcome === 'threw';
+    // The run could not have handled a deadline that has passed only since. The clock may also have stepped back.
+    if (deadline > Math.min(now, startedAt))
+      return this.#schedule(key, deadline, deadline, { ...NO_ATTEMPTS, hasThrown });
+    if (deadline !== previous) {
+      const overdueRuns = attempts.overdueRuns + 1;
+      const problem = `its deadline is still in the past after ${RUNAWAY_RUNS} runs; set it from this.now, in milliseconds`;
+      if (overdueRuns === RUNAWAY_RUNS) this.#report(key, new Error(problem));
+      const dueAt = overdueRuns < RUNAWAY_RUNS ? deadline : now + MIN_RETRY_MS;
+      return this.#schedule(key, deadline, dueAt, { runs: 0, overdueRuns, hasThrown });
     }
-    if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, alarm.runs, alarm.overdueRuns);
-    const runs = alarm.runs + 1;
-    if (outcome === 'returned' && runs === STUCK_RUNS)
-      this.#report(
-        key,
-        new Error(`its deadline has not moved after ${runs} runs; alarm.run must handle everything that is due`),
-      );
-    this.#schedule(
-      key,
-      deadline,
-      now + Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** alarm.runs),
-      runs,
-      alarm.overdueRuns,
-    );
+    if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, attempts);
+    const runs = attempts.runs + 1;
+    const problem = `its deadline has not moved after ${STUCK_RUNS} runs; alarm.run must handle everything that is due`;
+    if (!hasThrown && runs === STUCK_RUNS) this.#report(key, new Error(problem));
+    // Commands wait while a large state is copied, so a slow attempt is followed by a long rest.
+    const delayMs = Math.max(MIN_RETRY_MS * 2 ** attempts.runs, hasThrown ? RETRY_REST_FACTOR * (now - startedAt) : 0);
+    this.#schedule(key, deadline, now + Math.min(MAX_RETRY_MS, delayMs), { ...attempts, runs, hasThrown });
   }
 
   /** Logs at most once per second, because one bug can affect every object. */

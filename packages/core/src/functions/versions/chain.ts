@@ -132,3 +132,9 @@ export function commandVersionsOfChain(chain: Chain): CommandVersions<readonly u
     },
   };
 }
+
+export function versionOmittingAlarm(chain: Chain): number | undefined {
+  const last = chain.findLastIndex(({ definition }) => 'alarm' in definition);
+  const next = chain[last + 1];
+  return chain[last]?.definition.alarm === undefined || next === undefined ? undefined : versionOf(next);
+}

@@ -11,9 +11,10 @@ import { dispatchCalls } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { definitionTraits } from '../definition.js';
 import type { Model } from '../model.js';
-import { ALARM, deadlineOf } from './alarm-command.js';
+import { ALARM } from './alarm-command.js';
 import { attachAlarms } from './alarms.js';
-import { commandVersionsOfChain, namesOf, versionOf } from './chain.js';
+import type { Alarms } from './alarms.js';
+import { commandVersionsOfChain, namesOf, versionOf, versionOmittingAlarm } from './chain.js';
 import type { Chain } from './chain.js';
 import { withHeader } from './snapshot.js';
 import { VersionedState } from './state.js';
@@ -82,10 +83,12 @@ export function createVersionedMachine(chain: Chain): object {
     // The digest of a version must not depend on which other versions a member has.
     ...(chain.some(hasDigest) && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
   };
+  let alarms: Alarms | undefined;
   const versions: Versions = {
     known: chain.map(versionOf).filter((version) => version > 0),
     unversionedLatest: chain[0]!.definition.commandVersions?.latest ?? 0,
     commandVersions,
+    omittingAlarm: versionOmittingAlarm(chain),
     time,
     toCommandVersion: (version) => version,
     fromCommandVersion: (version) => version,
@@ -95,16 +98,8 @@ export function createVersionedMachine(chain: Chain): object {
     rehearse: async (isCanceled) => void (await state.rehearse(versionOf(latest), isCanceled)),
     digestMigration: (version, isCanceled, delay) => state.rehearse(version, isCanceled, delay),
     switchTo: (version, kind) => state.switchTo(version, kind),
-    attach: (context) =>
-      attachAlarms(context, changes, {
-        isEnabled: () => state.version > 0 && state.model.definition.alarm !== undefined,
-        keys: () => state.store.items().map(({ key }) => key),
-        deadlineOf(key) {
-          const item = state.store.get(key);
-          return item === undefined ? Infinity : deadlineOf(state.model.definition, state.model.format, item.state);
-        },
-        commandOf: (key) => (state.model.isKeyed ? [ALARM, key] : [ALARM]),
-      }),
+    attach: (context) => (alarms = attachAlarms(context, state)).stop,
+    failingAlarms: () => alarms?.failing() ?? 0,
   };
   offerTraits(machine, {
     ...definitionTraits(latest.definition, names.commands),

@@ -3,8 +3,9 @@ import type { ArgumentsOf, FunctionsStateMachine, StateMachineDefinition } from 
 /** `this` in the commands and the alarm of a definition with a `version`. Arrow functions do not receive it. */
 export interface CommandContext {
   /**
-   * The leader's wall clock when it appended the command, in milliseconds since 1970. It is the same on every member and
-   * in every replay. If that clock goes back by up to 5 s, as after an election, this value stalls instead.
+   * The leader's wall clock when it appended the command, in milliseconds since 1970, unless the other voters overrule
+   * that clock. It is the same on every member and in every replay. If the clock goes back by up to 5 s, as after an
+   * election, this value stalls instead.
    */
   readonly now: number;
 }
@@ -21,7 +22,8 @@ export interface Alarm<State, Context = CommandContext> {
   readonly at: (state: State) => number | undefined;
   /**
    * Runs as a command once `this.now` has reached the deadline. It should handle everything that is due. If the deadline
-   * does not move, it runs again, with a backoff of up to a minute.
+   * does not move, it runs again, with a backoff of up to a minute. The leader first tries it on a copy, and does not
+   * propose it while it throws without moving the deadline.
    */
   readonly run: (this: Context, state: State) => void;
 }
@@ -51,7 +53,8 @@ export interface VersionOptions<State, OldState, Context = CommandContext> {
    * @defaultValue true
    */
   readonly automatic?: boolean | undefined;
-  readonly alarm?: Alarm<State, Context>;
+  /** It is not inherited from `previous`. Repeat it, or set it to `undefined` to end all deadlines without a warning. */
+  readonly alarm?: Alarm<State, Context> | undefined;
 }
 
 export type DefinitionField = keyof StateMachineDefinition<never, never, never> | keyof VersionOptions<never, never>;

@@ -27,7 +27,6 @@ import { Findings } from './checks/findings.js';
 import { Markers } from './checks/markers.js';
 import type { MarkersHost } from './checks/markers.js';
 import { repair } from './checks/repair.js';
-import { ClockCheck } from './clock-check.js';
 import type { Reload } from '../snapshots/transfer/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
@@ -35,6 +34,7 @@ import { LeaderCalls } from './leader-calls.js';
 import type { LeaderCallsHost } from './leader-calls.js';
 import { MemberCalls } from './member-calls.js';
 import type { MemberCallsHost } from './member-calls.js';
+import type { CallOutcome } from './outgoing-calls.js';
 
 type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MarkersHost & MemberCallsHost;
 
@@ -50,7 +50,6 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'markers' | 'mem
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
 export class Admin {
   readonly autoCheck: AutoCheck;
-  readonly clockCheck: ClockCheck;
   readonly migrations: MigrationComparison | undefined;
   readonly #autoDigests: AutoDigests;
   readonly #findings: Findings;
@@ -70,7 +69,6 @@ export class Admin {
     this.#findings = new Findings(raft, options.logger);
     this.#checks = new Checks({ options, raft, calls, members, markers, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
-    this.clockCheck = new ClockCheck(options, raft, members);
     const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
     this.#autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });
   }
@@ -97,6 +95,12 @@ export class Admin {
   check(options: CheckOptions): Promise<CheckResult> {
     if (options.repair !== true) return this.#checks.run(options);
     return repair({ ...this.#host, members: this.#members, checks: this.#checks }, options);
+  }
+
+  askForTime(id: NodeId): Promise<CallOutcome> {
+    // The call ends as soon as the member responds or stays silent.
+    const limits = { deadline: this.#host.options.clock.now() + 60_000, signal: new AbortController().signal };
+    return this.#members.call(id, { type: 'clock' }, limits);
   }
 
   /** Returns false for a message that belongs to the Raft core. */

@@ -15,6 +15,8 @@ export interface Versions {
   /** The highest command version of the definition without a `version`. Only a switch enables a higher one. */
   readonly unversionedLatest: number;
   readonly commandVersions: CommandVersions<never>;
+  /** The version that has ended the alarm of its `previous` without saying so, unless a later one sets `alarm`. */
+  readonly omittingAlarm: number | undefined;
   readonly time: LogTime;
   /** Next to the key-value store, a command version is a pair. */
   toCommandVersion(version: number): number;
@@ -41,7 +43,14 @@ export interface Versions {
   /** Called with the version of each applied configuration. `kind` is set if the entry is a switch. */
   switchTo(version: number, kind: SwitchKind | undefined): void;
   /** Starts the alarms, and returns the function that stops them. */
-  attach(context: AttachContext): () => void;
+  attach(context: AlarmContext): () => void;
+  /** The number of alarms whose last attempt on this leader has failed. */
+  failingAlarms(): number;
+}
+
+export interface AlarmContext extends AttachContext {
+  /** The time that a command would get now, or undefined while that is unknown. */
+  logTime(): number | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { type LoopBlock, warnOfBlock } from '../../util/blocked-loop.js';
+import { wallTimeOf } from '../../clock.js';
 import type { Effects } from '../../consensus/effects.js';
 import { Raft } from '../../consensus/raft.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
@@ -34,6 +35,8 @@ import type { SnapshotsHost } from '../snapshots/host.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import type { Startup } from '../starting.js';
 import { roleOf } from '../status.js';
+import { MajorityClock } from '../versions/majority-clock.js';
+import { peerClocksOf } from '../versions/peer-clocks.js';
 import { Switcher } from '../versions/switcher.js';
 import { transportReceiver } from './transport-receiver.js';
 import { StepScheduler } from './step-scheduler.js';
@@ -73,8 +76,9 @@ export class Driver<Command, Result, Query, Answer> {
   readonly founder: Founder;
   readonly admin: Admin;
   readonly control: MembershipControl;
-  /** Exists only for a definition with a `version`. */
+  /** These two exist only for a definition with a `version`. */
   readonly switcher: Switcher | undefined;
+  readonly #majorityClock: MajorityClock | undefined;
   /** See `prepare-stop.ts`. */
   isLogFrozen = false;
   readonly #host: DriverHost<Command, Result, Query, Answer>;
@@ -144,6 +148,16 @@ export class Driver<Command, Result, Query, Answer> {
         raft: this.raft,
         appliedIndex: () => this.appliedIndex,
         compare: (ids, version, signal) => this.admin.migrations!.run(ids, version, signal),
+        scheduleStep: () => this.steps.schedule(),
+      });
+    this.#majorityClock =
+      versions &&
+      new MajorityClock({
+        options,
+        raft: this.raft,
+        peers: peerClocksOf(clock, host.sharedTransport),
+        loggedTime: () => versions.time.now,
+        askForTime: (id) => this.admin.askForTime(id),
         scheduleStep: () => this.steps.schedule(),
       });
     this.raft.applied(appliedIndex);
@@ -245,6 +259,12 @@ export class Driver<Command, Result, Query, Answer> {
     return this.#applier.appliedIndex;
   }
 
+  /** The time that this node would give a command, or undefined while it does not know. */
+  logTime(): number | undefined {
+    const { clock } = this.#host.options;
+    return this.#majorityClock?.read(clock.now(), wallTimeOf(clock));
+  }
+
   /** Starts receiving messages. The transport throws if another node is already attached for this group. */
   attach(storeId: string): void {
     const { options, transport, storage, failed } = this.#host;
@@ -289,7 +309,9 @@ export class Driver<Command, Result, Query, Answer> {
       const now = clock.now();
       const { commitIndex } = raft;
       this.#noteBlock(now);
-      raft.wake(now, clock.wallNow?.());
+      const wallNow = clock.wallNow?.() ?? now;
+      raft.wake(now, wallNow);
+      if (this.#majorityClock !== undefined) raft.useLogTime(this.#majorityClock.read(now, wallNow));
       this.#deliver(now);
       this.#execute(raft.flush(now));
       // A listener may have stopped the node.
@@ -459,7 +481,6 @@ export class Driver<Command, Result, Query, Answer> {
     this.raft.applied(this.appliedIndex);
     if (this.raft.mustReportCommandNames) this.steps.schedule();
     this.switcher?.applied();
-    this.admin.clockCheck.applied();
     this.reads.applied(this.appliedIndex);
     this.#host.events.emit('applied', { index: this.appliedIndex });
     this.#host.jobs.start(this.raft, this.appliedIndex);

@@ -84,6 +84,8 @@ export class MigrationComparison {
     await Promise.all(ids.map(ask));
     const failure = await markers.commit(marker, task).catch(describeThrown);
     if (failure !== undefined) throw new NotReadyError(failure);
+    // Report the first failure in the order of the members, so that a retry does not log the same fault again.
+    for (const digest of digests) await digest;
     return Promise.all(digests);
   }
 

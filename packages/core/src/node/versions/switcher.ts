@@ -112,6 +112,7 @@ export class Switcher {
     const [active, latest] = [versions.active(), latestOf(versions)];
     const needed = versions.toCommandVersion(latest);
     const members = active === latest ? [] : [...(raft.memberVersions ?? [])];
+    const failingAlarms = versions.failingAlarms();
     const error = this.#preparation?.failure?.message;
     return {
       active,
@@ -119,6 +120,7 @@ export class Switcher {
       waitingFor: members.filter(([, version]) => !supportsVersion(version ?? 0, needed)).map(([id]) => id),
       isHeld: isHeld(options, versions),
       ...(error !== undefined && { error }),
+      ...(failingAlarms > 0 && { failingAlarms }),
     };
   }
 

@@ -28,6 +28,7 @@ const idle: SnapshotFacts = {
   isOpening: false,
   isSending: false,
   isStopping: false,
+  logHasMigration: false,
 };
 const due = (reason: string, kind = 'full', compacts = true) => ({ reason, kind, compacts });
 

@@ -121,6 +121,7 @@ export async function startTickets(release: Release, ids = ['1', '2', '3'], comm
     cluster,
     clock,
     skews,
+    skewAll: (ms: number) => ids.forEach((id) => (skews[id] = ms)),
     node,
     run,
     restart,
