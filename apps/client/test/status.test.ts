@@ -194,6 +194,13 @@ describe('the version of the state machine', () => {
     expect(footerOf(held, {}, held)).toBe(`${switching} is in progress`);
   });
 
+  test("includes the leader's failing alarms", () => {
+    expect(footerOf({ active: 2, failingAlarms: 3 }, {}, {})).toContain('version 2 is active; FAILING ALARMS: 3');
+    expect(statusJson(responsesOf({ failingAlarms: 3 }, {}, {}))).toMatchObject({
+      stateMachineVersion: { failingAlarms: 3 },
+    });
+  });
+
   test('shows on one line why the rehearsal failed', () => {
     expect(footerOf({ error: 'no\nseats' }, {}, {})).toMatch(/version 2 FAILED its rehearsal: no.+seats$/);
   });

@@ -66,6 +66,15 @@ test("reports the node's activity and times one in 16 proposals", () => {
   expect(Number(/^raft_apply_seconds_count (\d+)$/m.exec(text)?.[1])).toBeGreaterThan(0);
 });
 
+test('reports failing alarms', async () => {
+  expect(text).toContain('\nraft_failing_alarms 0\n');
+  const stateMachineVersion = { active: 1, latest: 1, waitingFor: [], isHeld: false, failingAlarms: 3 };
+  const status = { ...node.status(), stateMachineVersion };
+  const spy = vi.spyOn(node, 'status').mockReturnValue(status);
+  onTestFinished(() => spy.mockRestore());
+  expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_failing_alarms 3\n');
+});
+
 test('reports the last check in the metrics, /status and /events', async () => {
   expect(text).toContain('\nraft_differing_members 0\n');
   const found = { lastCheck: { index: 7, differing: ['2', '3'] }, autoCheckError: 'too large' };

@@ -62,7 +62,7 @@ it("reports the version of a server's state machine only if it has one", async (
   expect(await client.status('1')).not.toHaveProperty('stateMachineVersion');
   for (const stateMachineVersion of [
     { active: 0, latest: 1, waitingFor: [], isHeld: false },
-    { active: 1, latest: 2, waitingFor: ['2', '3'], isHeld: true, error: 'cannot migrate' },
+    { active: 1, latest: 2, waitingFor: ['2', '3'], isHeld: true, error: 'cannot migrate', failingAlarms: 3 },
   ]) {
     const status = { ...nodes[0]!.status(), stateMachineVersion };
     vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);

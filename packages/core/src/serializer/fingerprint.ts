@@ -30,7 +30,7 @@ export function* fingerprint(root: unknown): Slices<number> {
   }
 }
 
-const kindOf = (value: unknown): number => (Array.isArray(value) ? 1 : 2);
+const kindOf = (value: unknown): number => hashText(Object.prototype.toString.call(value));
 
 function partsOf(value: object): ArrayLike<unknown> {
   if (Array.isArray(value)) return value;

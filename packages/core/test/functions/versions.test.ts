@@ -149,3 +149,14 @@ describe('a snapshot that is in progress at a switch keeps the old state', () =>
     expect((await during) === before).toBe(true);
   });
 });
+
+test('a restore reads the fields of initial once, however many objects there are', async () => {
+  let reads = 0;
+  const initial = new Proxy({ n: 0 }, { ownKeys: (target) => (reads++, Reflect.ownKeys(target)) });
+  const objects = defineObjects({ initial, commands: { create() {} }, queries: {} });
+  const [source, target] = [objects(), objects()];
+  await source.apply(['a', 'b', 'c'].map((key, at) => ({ index: at + 1, term: 1, command: ['create', key] })));
+  reads = 0;
+  await target.restore(source.snapshot());
+  expect(reads).toBe(1);
+});

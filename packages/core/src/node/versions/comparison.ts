@@ -91,7 +91,7 @@ export class MigrationComparison {
 
   /** A faulty migration is a result, as text, so that the leader can tell it from a member that is not ready. */
   serve({ marker, version }: RehearsalRequest, caller: RemoteCaller): void {
-    const { applier, options, versions } = this.#host;
+    const { applier, calls, options, versions } = this.#host;
     const isCanceled = (): boolean => this.#isStopped;
     if (marker === undefined || version === undefined)
       return void versions.rehearse(isCanceled).catch(describeThrown).then(caller.resolve);
@@ -104,11 +104,8 @@ export class MigrationComparison {
     };
     const disarm = applier.afterMarker(encodeSessionEntry({ kind: 'close', id: marker }), () => {
       this.#waiting.delete(giveUp);
-      const { clock, raft } = options;
-      const delay =
-        caller.from === raft.id
-          ? new Promise<void>((resolve) => void clock.setTimer(clock.now() + LEADER_DELAY_MS, resolve))
-          : undefined;
+      const isLeader = caller.from === options.raft.id;
+      const delay = isLeader ? calls.sleep({ timeoutMs: LEADER_DELAY_MS }).catch(giveUp) : undefined;
       void versions
         .digestMigration(version, isCanceled, delay)
         .catch(describeThrown)

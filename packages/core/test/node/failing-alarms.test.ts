@@ -1,0 +1,119 @@
+import { afterEach, describe, expect, test } from 'vitest';
+import { defineObjects, defineStateMachine } from '../../src/index.js';
+import type { CommandContext } from '../../src/index.js';
+import { startTickets, v2, v2With, v3, v3With } from './support/tickets.js';
+import type { Tickets } from './support/tickets.js';
+
+let t: Tickets;
+afterEach(() => t.cluster.end());
+
+type Account = { charges: number; email: string | null; renewAt?: number };
+
+const thrice = <T>(value: T): T[] => [value, value, value];
+const failing = () => t.node(t.leader()).status().stateMachineVersion?.failingAlarms;
+
+function renew(account: Account): void {
+  account.charges++;
+  account.email = account.email!.toLowerCase();
+  account.renewAt! += 86_400_000;
+}
+
+/** The calls have a key, which a single state ignores. */
+async function start(define: unknown, padding = 0, run = renew, ids?: string[]): Promise<void> {
+  const release = (define as (definition: object) => () => object)({
+    version: 1,
+    initial: { charges: 0, email: null, padding: Array.from({ length: padding }, () => 0) },
+    commands: {
+      open(this: CommandContext, account: Account) {
+        account.renewAt = this.now + 50;
+      },
+      repair: (account: Account) => void (account.email = 'A'),
+    },
+    queries: { charges: (account: Account) => account.charges },
+    alarm: { at: (account: Account) => account.renewAt, run },
+  });
+  t = await startTickets(release, ids);
+  await t.propose('1', 'open', 'a');
+}
+
+describe('an alarm that throws', () => {
+  test.each([
+    ['an object', defineObjects, 6000, 0],
+    ['a small state', defineStateMachine, 0, 0],
+    ['a large state', defineStateMachine, 6000, 1],
+  ])('does not repeat its changes to %s, and runs once the data is repaired', async (_, define, padding, kept) => {
+    await start(define, padding);
+    await t.clock.advance(11_000);
+    await t.run(t.node(t.leader()).transferLeadership());
+    await t.clock.advance(1000);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(kept), 1]);
+    expect(t.logged('alarm_failed')[0]?.message).toContain('toLowerCase');
+    await t.propose('1', 'repair', 'a');
+    await t.clock.advance(2000);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(kept + 1), undefined]);
+  });
+
+  test.each([defineObjects, defineStateMachine])(
+    'keeps its changes if an earlier release proposes it: %o',
+    async (define) => {
+      await start(define);
+      await t.clock.advance(100);
+      await expect(t.propose('1', '$alarm', 'a')).rejects.toThrow('toLowerCase');
+      expect(await t.readAll('charges', 'a')).toEqual(thrice(1));
+    },
+  );
+
+  test('after it has moved its deadline runs once per deadline', async () => {
+    await start(defineObjects, 0, (account) => {
+      account.renewAt! += 1000;
+      renew(account);
+    });
+    await t.clock.advance(2500);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(3), 1]);
+    await t.propose('1', '$delete', 'a');
+    await t.clock.advance(100);
+    expect(failing()).toBeUndefined();
+  });
+});
+
+test('a large state is not copied for an alarm that works', async () => {
+  let runs = 0;
+  await start(defineStateMachine, 6000, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
+  await t.clock.advance(2500);
+  expect(runs).toBe(3);
+});
+
+test.each([
+  ['at throws', { at: () => JSON.parse(''), run() {} }],
+  ['the deadline does not move', { at: () => 0, run() {} }],
+])('the status counts an alarm as failing while %s', async (_, alarm) => {
+  t = await startTickets(v2With({ alarm }), ['1']);
+  for (const key of ['a', 'b']) await t.propose('1', 'sell', key, '1');
+  await t.clock.advance(2000);
+  expect(failing()).toBe(2);
+  await t.propose('1', '$delete', 'a');
+  await t.clock.advance(100);
+  expect(failing()).toBe(1);
+});
+
+test('an alarm whose next deadline passes before each run has ended is not reported', async () => {
+  function run(this: CommandContext, account: Account): void {
+    if (++account.charges > 1100) delete account.renewAt;
+    else account.renewAt = this.now + 1;
+    t.clock.stall(2);
+  }
+  await start(defineObjects, 0, run, ['1']);
+  await t.clock.advance(20_000);
+  expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([1101, []]);
+});
+
+test.each([
+  ['omits it', v3, 1],
+  ['follows one that omits it', v3With({ version: 4, previous: v3 }), 1],
+  ['sets it to undefined', v3With({ alarm: undefined }), 0],
+  ['has it', v2, 0],
+])('the loss of an alarm is logged at the start: the version %s', async (_, release, count) => {
+  t = await startTickets(release, ['1']);
+  const line = { level: 'warn', message: expect.stringContaining('version 3 of the state machine omits the alarm') };
+  expect(t.logged('alarm_missing')).toMatchObject(count === 0 ? [] : [line]);
+});
