@@ -160,3 +160,27 @@ test('a restore reads the fields of initial once, however many objects there are
   await target.restore(source.snapshot());
   expect(reads).toBe(1);
 });
+
+test('the digest of a migration describes the state at the time of the call', async () => {
+  const base = { initial: { n: 0 }, commands: { add: (state: { n: number }) => ++state.n }, queries: {} };
+  const release = defineObjects({ ...base, version: 1, previous: defineObjects(base) });
+  async function digestBefore(later: [string, string][]) {
+    const machine = release();
+    const { hosts, versions } = traitsOf(machine);
+    const apply = (command: unknown) => machine.apply([{ index: 1, term: 1, command: command as never }]);
+    hosts!.add({ clock: systemClock(), maxBlockMs: Infinity, fieldsMissing() {}, paused() {} });
+    for (const key of ['a', 'b']) await apply(['add', key]);
+    const digest = versions!.digestMigration(1, () => false);
+    await Promise.all(later.map(async (command) => apply(command)));
+    return digest;
+  }
+  const quiet = await digestBefore([]);
+  expect(Object.keys(quiet!)).toHaveLength(2);
+  expect(
+    await digestBefore([
+      ['add', 'a'],
+      ['$delete', 'b'],
+      ['add', 'c'],
+    ]),
+  ).toEqual(quiet);
+});

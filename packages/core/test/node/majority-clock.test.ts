@@ -22,13 +22,13 @@ async function errorVia(id: string): Promise<number> {
   return Math.round((now - t.wallNow()) / 1000) + 0;
 }
 
-/** Starts the wrong member with the longest log and the shortest election timeout. */
+/** Starts the wrong member with the longest log and the highest priority. */
 async function coldStart(errorMs: number, others: string[]): Promise<void> {
   await t.run(t.node('3').transferLeadership('3'));
   for (const id of ids) await t.run(t.node(id).stop());
   t.skews['3'] = errorMs;
   await t.restart('3', v2);
-  for (const id of others) await t.restart(id, v2, { electionTimeoutMs: { min: 2000, max: 3000 } });
+  for (const id of others) await t.restart(id, v2, { priority: 0 });
 }
 
 const situations: Record<string, (errorMs: number) => Promise<unknown>> = {

@@ -48,9 +48,9 @@ describe('members whose migrations disagree', () => {
     expect(await t.readAll('sold', 'a')).toEqual(thrice([`a@${version}`, `later@${version}`]));
   });
 
-  test('are found while the object keeps changing', async () => {
+  test('are found even if they all migrate the object at the marker', async () => {
     await start(v2);
-    const migrate = ({ sold }: Sold) => ({ seats: sold[0] === 'b@2' ? [t.wallNow()] : [] });
+    const migrate = ({ sold }: Sold) => ({ seats: sold[0] === 'b@2' ? [Math.floor(t.wallNow() / 20)] : [] });
     await t.deploy(v3With({ automatic: false, migrate, commands: { sell() {}, added() {} } }));
     await t.run(t.node('1').proposeMany(['a', 'b'].map((key) => ['sell', key, 'more'])));
     // The new command waits on a follower, so that it does not hold back the leader's writes.
