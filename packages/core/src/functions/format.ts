@@ -101,6 +101,17 @@ export function copyAnyState(format: Format, state: unknown): unknown {
     return copyState(format, state);
   } catch {
     // Snapshots report the error.
-    return deepCopy(state, new Map());
+    return copyLoosely(state);
   }
 }
+
+const looseCopies = new WeakSet<object>();
+
+/** The copy lacks the private fields of class instances. */
+export function copyLoosely(state: unknown): unknown {
+  const copy = deepCopy(state, new Map());
+  looseCopies.add(Object(copy));
+  return copy;
+}
+
+export const isLooseCopy = (state: unknown): boolean => looseCopies.has(state as object);

@@ -1,12 +1,11 @@
 import { InvalidArgumentError } from '../errors.js';
 import type { PauseLimit } from '../node/machine/digest-source.js';
 import { joined } from '../node/snapshots/format/chunks.js';
-import { deepCopy } from '../serializer/deep-copy.js';
 import type { Meter } from '../serializer/marks.js';
 import type { Slices } from '../serializer/slices.js';
 import { digestOf, runCommand, runQuery } from './calls.js';
 import { missingFields } from './definition.js';
-import { copyInSlices } from './format.js';
+import { copyInSlices, copyLoosely } from './format.js';
 import { isObjectsSnapshot } from './keyed/snapshot.js';
 import type { Model, Store, StoreOwner } from './model.js';
 import { StateReaders } from './state-readers.js';
@@ -42,7 +41,7 @@ export function openSingleStore(model: Model, { hosts, time }: StoreOwner): Stor
       return yield* copyInSlices(format, state);
     } catch {
       // Snapshots report that the state cannot be stored.
-      return deepCopy(state, new Map());
+      return copyLoosely(state);
     }
   }
   function finishReads(): void {

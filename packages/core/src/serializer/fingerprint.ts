@@ -1,9 +1,12 @@
 import { isCollection, isInstance } from '../util/realms.js';
 import { bytesOf, isBinary, isObject } from './objects.js';
+import type { Binary } from './objects.js';
 import type { Slices } from './slices.js';
 
 /** The values in one slice. */
 const SLICE_VALUES = 1000;
+/** The bytes or characters in one slice. */
+const SLICE_LENGTH = 256 * 1024;
 
 /**
  * A 32-bit hash of a value's data, which ignores which objects are shared. Unlike a digest, it accepts any value, such as a
@@ -24,17 +27,37 @@ export function* fingerprint(root: unknown): Slices<number> {
       continue;
     }
     const value = top.parts[top.next++];
+    if (typeof value === 'string' ? value.length > SLICE_VALUES : isObject(value) && isBinary(value)) {
+      top.hash = mix(top.hash, yield* hashInSlices(typeof value === 'string' ? value : bytesOf(value as Binary)));
+      continue;
+    }
     const hash = isObject(value) ? known.get(value) : hashText(String(value), hashText(typeof value));
     if (hash !== undefined) top.hash = mix(top.hash, hash);
     else known.set(value, stack.push({ value, parts: partsOf(value as object), next: 0, hash: kindOf(value) }));
   }
 }
 
+function* hashInSlices(data: string | Uint8Array): Slices<number> {
+  let hash = 0;
+  for (let at = 0; at < data.length; at += SLICE_LENGTH) {
+    const end = at + SLICE_LENGTH;
+    hash = typeof data === 'string' ? hashText(data.slice(at, end), hash) : hashBytes(data.subarray(at, end), hash);
+    yield;
+  }
+  return hash;
+}
+
+function hashBytes(bytes: Uint8Array, seed: number): number {
+  let hash = seed;
+  for (let at = 0; at < bytes.length; at++) hash = mix(hash, bytes[at]!);
+  return hash;
+}
+
 const kindOf = (value: unknown): number => hashText(Object.prototype.toString.call(value));
 
 function partsOf(value: object): ArrayLike<unknown> {
   if (Array.isArray(value)) return value;
-  if (isBinary(value)) return [bytesOf(value).reduce(mix, 0)];
+  if (isBinary(value)) return [];
   if (isCollection(value)) return [...value];
   if (isInstance(value, Date)) return [value.getTime()];
   const parts: unknown[] = [];

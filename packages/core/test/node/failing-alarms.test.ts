@@ -117,3 +117,16 @@ test.each([
   const line = { level: 'warn', message: expect.stringContaining('version 3 of the state machine omits the alarm') };
   expect(t.logged('alarm_missing')).toMatchObject(count === 0 ? [] : [line]);
 });
+
+test.each([defineObjects, defineStateMachine])(
+  'an alarm runs although its state has private fields: %o',
+  async (define) => {
+    function run(account: Account & { url?: URL }): void {
+      account.charges += (account.url ??= new URL('x:y')).pathname.length;
+      account.renewAt! += 1000;
+    }
+    await start(define, 0, run, ['1']);
+    await t.clock.advance(2500);
+    expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([3, []]);
+  },
+);

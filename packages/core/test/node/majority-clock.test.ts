@@ -63,17 +63,26 @@ describe.each([YEAR_MS, -YEAR_MS])('a clock that is wrong by %i ms is overruled'
     expect(t.errors()).toEqual([]);
   });
 
-  test('for a forwarded command that wakes a quiescent group', async () => {
+  test.each([0, 1])('for a command that wakes a quiescent group after %i forwards', async (hops) => {
     await start(v2, { quiesce: true });
     t.skews[t.leader()] = errorMs;
-    expect(await errorVia(followers()[0]!)).toBe(0);
+    expect(await errorVia(hops === 0 ? t.leader() : followers()[0]!)).toBe(0);
+  });
+
+  test('if another clock had the same error a moment ago', async () => {
+    await start();
+    t.skews[followers()[0]!] = errorMs;
+    await t.clock.advance(61_000);
+    t.skewAll(0);
+    t.skews[t.leader()] = errorMs;
+    expect(await errorVia(t.leader())).toBe(0);
   });
 
   test('if it is the only follower', async () => {
     t = await startTickets(v2, ['1', '2']);
     await t.clock.advance(3000);
     await errorVia('1');
-    t.skews[followers()[0]!] = errorMs;
+    t.skews[followers()[0]!] = Math.sign(errorMs) * 10_000;
     await t.clock.advance(62_000);
     expect(await errorVia('1')).toBe(0);
   });
@@ -120,7 +129,8 @@ describe('a test that moves all clocks', () => {
 
 test('the groups on one transport share their measurements, and a quiescent group makes none', async () => {
   await start(v0);
-  let calls = 0;
+  let [calls, skewMs] = [0, 0];
+  const clock = { ...t.clock, wallNow: () => t.wallNow() + skewMs };
   const bootstrap = Object.fromEntries(ids.map((id) => [id, `127.0.0.1:700${id}`]));
   const nodes = ids.flatMap((id) => {
     const inner = t.cluster.transport(id);
@@ -131,7 +141,7 @@ test('the groups on one transport share their measurements, and a quiescent grou
     const common = {
       id,
       bootstrap,
-      clock: t.clock,
+      clock,
       transport: { ...inner, send },
       quiesce: true,
       random: () => Number(id) / 4,
@@ -143,8 +153,13 @@ test('the groups on one transport share their measurements, and a quiescent grou
   await t.run(Promise.all(nodes.map((node) => node.start())));
   await t.run(Promise.all(nodes.map((node) => node.barrier().then(() => node.propose(['now'])))));
   await t.clock.advance(70_000);
+  const callsBeforeJump = calls;
+  skewMs = HOLD_MS;
+  await t.run(
+    Promise.all(nodes.filter((node) => node.status().role === 'leader').map((node) => node.propose(['now']))),
+  );
   await t.run(Promise.all(nodes.map((node) => node.stop())));
-  expect(calls).toBe(6);
+  expect([callsBeforeJump, calls]).toEqual([6, 12]);
 });
 
 describe('clock_skew', () => {

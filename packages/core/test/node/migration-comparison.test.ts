@@ -134,16 +134,34 @@ test('members compare the version that they all have, even if some have a later 
   expect([t.versions(), t.errors()]).toEqual([thrice(2), []]);
 });
 
-test('the comparison migrates only what has changed since the start, and does not disturb a check', async () => {
+test('the comparison migrates only what has changed since the start and one sample, and does not disturb a check', async () => {
   const migrated = new Set<string | undefined>();
   const migrate = ({ sold }: Sold) => (migrated.add(sold[0]), { seats: sold });
   t = await startTickets(v2, undefined, { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 });
-  for (const key of ['a', 'b', 'c']) await t.propose('1', 'sell', key, key);
+  for (const key of ['a', 'b', 'c', 'd']) await t.propose('1', 'sell', key, key);
   await t.deploy(v3With({ automatic: false, migrate, commands: { added() {} } }));
   await t.propose('1', 'sell', 'b', 'more');
   await t.propose('1', '$delete', 'c');
   migrated.clear();
   const leader = t.node(t.leader());
   const [check] = await t.run(Promise.all([leader.check(), leader.propose(['added', 'b'])]));
-  expect([check.ok, [...migrated]]).toEqual([true, ['b@2']]);
+  expect([check.ok, [...migrated]]).toEqual([true, ['b@2', 'a@2']]);
+});
+
+test('a migration that rounds the time to seconds is found although the state keeps changing', async () => {
+  await start(v0);
+  await t.deploy(
+    v1With({ automatic: false, migrate: () => ({ shows: {}, migrations: Math.floor(t.wallNow() / 1000) }) }),
+  );
+  await t.propose('1', 'sell', 'a', 'more');
+  await expect(t.propose('1', 'now')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  await t.clock.advance(8000);
+  expect(errorOfLeader()).toContain('two runs gave different results');
+});
+
+test('the comparison does not count toward maxPending', async () => {
+  t = await startTickets(v2, undefined, { maxPending: 1 });
+  await t.clock.advance(3000);
+  await t.deploy(v3);
+  expect(t.versions()).toEqual(thrice(3));
 });

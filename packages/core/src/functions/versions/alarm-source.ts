@@ -4,6 +4,7 @@ import { requireSync } from '../../util/callbacks.js';
 import { keepCode } from '../../util/kept-code.js';
 import { runCommand } from '../calls.js';
 import { missingFields } from '../definition.js';
+import { isLooseCopy } from '../format.js';
 import type { Model, Store } from '../model.js';
 import { ALARM, deadlineOf } from './alarm-command.js';
 
@@ -52,12 +53,15 @@ export class AlarmSource {
     const { definition, format, isKeyed } = this.#model;
     const copy = isKeyed || this.#isWorthCopying(attempt) ? await this.#store.copy(key) : undefined;
     if (copy === undefined) return;
+    // A correct alarm can throw on such a copy.
+    if (isLooseCopy(copy) && !attempt.hasThrown) return;
     const context = Object.freeze({ now: attempt.now, ...(isKeyed && { delete() {} }) });
-    const before = deadlineOf(definition, format, copy);
-    if (before > attempt.now) return;
+    const before = this.#deadlineOfCopy(copy);
+    if (before === undefined || before > attempt.now) return;
     const run = (): void => void requireSync(definition.alarm!.run.call(context, copy), 'alarm.run');
     const result = runCommand(format, ALARM, run, () => missingFields(definition.initial, copy)[0]);
-    if (result instanceof CommandRejectedError && !this.#hasMoved(copy, before)) throw keepCode(result, result.cause);
+    if (result instanceof CommandRejectedError && (this.#deadlineOfCopy(copy) ?? before) === before)
+      throw keepCode(result, result.cause);
   }
 
   #isWorthCopying({ deadline, hasThrown, now }: Attempt): boolean {
@@ -67,12 +71,12 @@ export class AlarmSource {
     return !this.#isLarge || hasThrown || now > deadline + LONG_OVERDUE_MS;
   }
 
-  #hasMoved(state: unknown, before: number): boolean {
+  /** Undefined if `at` throws, which says nothing about the original. */
+  #deadlineOfCopy(copy: unknown): number | undefined {
     try {
-      return deadlineOf(this.#model.definition, this.#model.format, state) !== before;
+      return deadlineOf(this.#model.definition, this.#model.format, copy);
     } catch {
-      // The run has left a state that `at` rejects. Its own error says more.
-      return false;
+      return undefined;
     }
   }
 }

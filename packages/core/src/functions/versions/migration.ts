@@ -58,20 +58,23 @@ function* fingerprintAfter([before, ...later]: Chain, item: Item): Slices<number
 }
 
 /**
- * Migrates the item twice, in different milliseconds, which reveals `Date.now()`, random values and counters. A single node
- * and `testStateMachine` have no other member to compare with.
+ * Migrates the item, and returns a function that throws unless it gets the same result again. That reveals `Date.now()`,
+ * random values and counters, even on a single node, which has no other member to compare with.
  */
-export function checkDeterminism(chain: Chain, { key, state }: Item): void {
-  const run = (): number => finish(fingerprintAfter(chain, { key, state: copyAnyState(chain[0]!.format, state) }));
+export function sampleOf(chain: Chain, { key, state }: Item): () => void {
+  const { format, isKeyed } = chain[0]!;
+  const sample = copyAnyState(format, state);
+  const run = (): number => finish(fingerprintAfter(chain, { key, state: copyAnyState(format, sample) }));
   const first = run();
-  // The limit is for a clock that a test has stopped.
+  // Wait for the next millisecond. The limit is for a clock that a test has stopped.
   for (let spins = 0, time = Date.now(); Date.now() === time && spins < MAX_SPINS;) spins++;
-  if (first === run()) return;
-  const what = chain[0]!.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state';
-  const cause = new Error(
-    'two runs gave different results; a migration must not use the clock, random values or outside variables',
-  );
-  throw migrationError(chain.at(-1)!, what, cause, '');
+  return () => {
+    if (run() === first) return;
+    const cause = new Error(
+      'two runs gave different results; a migration must not use the clock, random values or outside variables',
+    );
+    throw migrationError(chain.at(-1)!, isKeyed ? `the object ${JSON.stringify(key)}` : 'the state', cause, '');
+  };
 }
 
 function migrationOf(model: Model, advice: string): Migration {

@@ -4,13 +4,13 @@ import { hashText } from '../../serializer/fingerprint.js';
 import type { Store } from '../model.js';
 import { pacer } from '../pacer.js';
 import type { Chain } from './chain.js';
-import { checkDeterminism, rehearse } from './migration.js';
+import { rehearse, sampleOf } from './migration.js';
 import type { Fingerprints } from './migration.js';
 
 /** Beyond this many changed objects, the next pass covers all of them. */
 const MAX_TRACKED_KEYS = 100_000;
 const MIN_MS_PER_KEY = 0.01;
-/** The check for determinism blocks the event loop for about twice as long as one object takes. */
+/** The check for determinism blocks the event loop for about three times as long as one object takes. */
 const MAX_SAMPLE_MS = 50;
 /** Replicas that already differ in a few objects can still compare the other buckets. */
 const BUCKETS = 256;
@@ -40,8 +40,11 @@ export class Rehearsal {
   /** The keys that have changed since the last pass was requested, or undefined for all keys. */
   #changed: Set<string> | undefined;
   #msPerKey = Number.POSITIVE_INFINITY;
+  /** A busy state never keeps its fingerprint for long, but this sample shows if the result changes over time. */
+  #checkFirstSample: (() => void) | undefined;
 
-  constructor(chain: Chain, store: Store, clock: Clock | undefined) {
+  constructor(chain: Chain, store: Store, clock: Clock | undefined, abandoned: Rehearsal | undefined) {
+    this.#checkFirstSample = abandoned && abandoned.#checkFirstSample;
     this.#chain = chain;
     this.#store = store;
     this.#clock = clock;
@@ -116,7 +119,12 @@ export class Rehearsal {
     if (keys.length > 0) {
       this.#msPerKey = Math.max(MIN_MS_PER_KEY, (this.#now - startedAt) / keys.length);
       const sample = this.#store.get(keys[0]!);
-      if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS) checkDeterminism(this.#chain, sample);
+      if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS) {
+        const check = sampleOf(this.#chain, sample);
+        check();
+        this.#checkFirstSample?.();
+        this.#checkFirstSample ??= check;
+      }
     }
     return this.#digest();
   }

@@ -98,8 +98,9 @@ export class VersionedState {
     const { store } = this;
     const chain = this.#chain.slice(this.#chain.indexOf(this.model)).filter((model) => versionOf(model) <= version);
     if (chain.length < 2 || !this.isUsed) return {};
-    if (this.#rehearsals.get(version)?.isAbandoned !== false)
-      this.#rehearsals.set(version, new Rehearsal(chain, store, this.hosts.first?.clock));
+    const last = this.#rehearsals.get(version);
+    if (last?.isAbandoned !== false)
+      this.#rehearsals.set(version, new Rehearsal(chain, store, this.hosts.first?.clock, last));
     try {
       return await this.#rehearsals.get(version)!.run(() => isCanceled() || store !== this.store, delay);
     } catch (error) {

@@ -24,8 +24,6 @@ import type { AutoDigestsHost } from './checks/auto-digests.js';
 import { Checks } from './checks/check.js';
 import type { ChecksHost } from './checks/check.js';
 import { Findings } from './checks/findings.js';
-import { Markers } from './checks/markers.js';
-import type { MarkersHost } from './checks/markers.js';
 import { repair } from './checks/repair.js';
 import type { Reload } from '../snapshots/transfer/reload.js';
 import type { AdminRequest } from './frames.js';
@@ -36,15 +34,16 @@ import { MemberCalls } from './member-calls.js';
 import type { MemberCallsHost } from './member-calls.js';
 import type { CallOutcome } from './outgoing-calls.js';
 
-type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MarkersHost & MemberCallsHost;
+type PartsHost = AutoDigestsHost & ChecksHost & LeaderCallsHost & MemberCallsHost;
 
-export interface AdminHost extends Omit<PartsHost, 'findings' | 'markers' | 'members' | 'serve' | 'skipped'> {
+export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'serve' | 'skipped'> {
   readonly changes: MembershipChanges;
   readonly transfers: LeadershipTransfers;
   readonly reload: Reload;
   /** Absent unless the state machine is a definition with a `version`. */
   readonly versions: ComparisonHost['versions'] | undefined;
   readonly applier: ComparisonHost['applier'];
+  readonly enqueue: ComparisonHost['enqueue'];
 }
 
 /** Routes administrative calls to this node or to another member, and serves the calls that other members send. */
@@ -63,11 +62,10 @@ export class Admin {
     this.#host = host;
     this.#members = members;
     this.#leader = new LeaderCalls({ ...host, members });
-    const { options, raft, calls, budget, digests, digestSource, applier, versions } = host;
-    const markers = new Markers(host);
-    this.migrations = versions && new MigrationComparison({ options, versions, calls, members, markers, applier });
+    const { options, raft, calls, budget, digests, digestSource, proposeMarker, versions } = host;
+    this.migrations = versions && new MigrationComparison({ ...host, versions, members });
     this.#findings = new Findings(raft, options.logger);
-    this.#checks = new Checks({ options, raft, calls, members, markers, findings: this.#findings });
+    this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
     const skipped = (index: LogIndex): void => this.autoCheck.covered(index);
     this.#autoDigests = new AutoDigests({ options, budget, digests, digestSource, skipped });

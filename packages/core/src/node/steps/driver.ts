@@ -230,6 +230,7 @@ export class Driver<Command, Result, Query, Answer> {
       reload: this.snapshots.installer.reload,
       versions,
       applier: this.#applier,
+      enqueue: (input) => this.steps.enqueue(input),
       digestSource: (limit) => machine.digestSource(limit),
       budget: budgetOf(clock, host.sharedTransport),
       proposeMarker: host.closeSession,
@@ -396,6 +397,7 @@ export class Driver<Command, Result, Query, Answer> {
       this.#wakeThrottle.deadline,
       this.#applyStallsAt,
       this.switcher?.deadline ?? Number.POSITIVE_INFINITY,
+      this.#majorityClock?.deadline ?? Number.POSITIVE_INFINITY,
       this.#host.jobs.deadline(this.raft),
     );
   }

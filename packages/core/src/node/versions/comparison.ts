@@ -1,15 +1,15 @@
-import { AbortedError, TimeoutError } from '../../errors.js';
+import type { Timer } from '../../clock.js';
+import type { Raft } from '../../consensus/raft.js';
+import { AbortedError } from '../../errors.js';
+import { EntryType } from '../../types.js';
 import type { NodeId } from '../../types.js';
 import { onAbort } from '../../util/abort.js';
 import { describeThrown } from '../../util/thrown.js';
-import type { Markers } from '../admin/checks/markers.js';
+import { randomMarker } from '../admin/checks/check.js';
 import type { RehearsalRequest } from '../admin/frames.js';
 import type { RemoteCaller } from '../admin/incoming-calls.js';
 import type { MemberCalls } from '../admin/member-calls.js';
-import type { CallOutcome } from '../admin/outgoing-calls.js';
-import type { PendingCalls } from '../calls/pending-calls.js';
-import { runTask } from '../calls/task.js';
-import type { Task } from '../calls/task.js';
+import type { CallOutcome, OutgoingOptions } from '../admin/outgoing-calls.js';
 import type { Applier } from '../commands/applier.js';
 import type { MigrationDigest, Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
@@ -23,22 +23,22 @@ const LEADER_DELAY_MS = 20;
 export interface ComparisonHost {
   readonly options: ResolvedOptions;
   readonly versions: Versions;
-  readonly calls: PendingCalls;
+  readonly raft: Raft;
   readonly members: MemberCalls;
-  readonly markers: Markers;
   readonly applier: Pick<Applier<never, never>, 'afterMarker'>;
+  readonly enqueue: (input: (now: number) => void) => void;
 }
 
 /** The switch has to wait, but nothing is wrong with the migration. */
 export class NotReadyError extends Error {}
 
 /**
- * Has all members rehearse a migration at one marker, and compares their results. Unlike a check, it needs no snapshot, so
- * it neither waits for a backup or a check nor delays one.
+ * Has all members rehearse a migration at one marker (see `Checks`), and compares their results. Unlike a check, it
+ * takes neither the snapshot lock nor a share of `maxPending`, so it does not compete with the application's calls.
  */
 export class MigrationComparison {
   readonly #host: ComparisonHost;
-  /** Each function ends a call that is waiting for its marker. */
+  /** Each function ends a call that this member is serving. */
   readonly #waiting = new Set<() => void>();
   #isStopped = false;
 
@@ -46,14 +46,18 @@ export class MigrationComparison {
     this.#host = host;
   }
 
-  /** Rejects unless these members can switch to `version`. */
+  /** Rejects unless these members can switch to `version`. The caller must abort it when this node stops leading. */
   async run(ids: readonly NodeId[], version: number, signal: AbortSignal): Promise<void> {
-    const digests = await runTask(
-      this.#host.calls,
-      { timeoutMs: TIMEOUT_MS, signal },
-      () => new TimeoutError('the rehearsal did not finish in time'),
-      (task) => this.#collect(ids, version, task),
-    );
+    const { clock } = this.#host.options;
+    const ended = new AbortController();
+    const deadline = clock.now() + TIMEOUT_MS;
+    const timer = clock.setTimer(deadline, () => ended.abort());
+    const unwatch = onAbort(signal, () => ended.abort());
+    onAbort(ended.signal, () => timer.cancel());
+    const digests = await this.#collect(ids, version, { deadline, signal: ended.signal }).finally(() => {
+      unwatch();
+      ended.abort();
+    });
     const seen = new Map<string, { readonly id: NodeId; readonly result: number }>();
     for (const [position, id] of ids.entries()) {
       for (const [input, result] of Object.entries(digests[position]!)) {
@@ -67,49 +71,63 @@ export class MigrationComparison {
     }
   }
 
-  async #collect(ids: readonly NodeId[], version: number, task: Task): Promise<MigrationDigest[]> {
-    const { markers, members } = this.#host;
-    const marker = markers.create();
+  async #collect(ids: readonly NodeId[], version: number, limits: OutgoingOptions): Promise<MigrationDigest[]> {
+    const { members, options } = this.#host;
+    const marker = randomMarker(options.random);
     const digests: Promise<MigrationDigest>[] = [];
     const ask = (id: NodeId): Promise<unknown> =>
       new Promise((resolve, reject) => {
         const outcome = members.call(
           id,
           { type: 'rehearse', version, marker },
-          { ...task, onReady: () => resolve(id) },
+          { ...limits, onReady: () => resolve(id) },
         );
         digests.push(outcome.then((each) => digestOf(id, each)));
         digests.at(-1)!.then(resolve, reject);
       });
     await Promise.all(ids.map(ask));
-    const failure = await markers.commit(marker, task).catch(describeThrown);
-    if (failure !== undefined) throw new NotReadyError(failure);
+    await this.#append(entryOf(marker));
     // Report the first failure in the order of the members, so that a retry does not log the same fault again.
     for (const digest of digests) await digest;
     return Promise.all(digests);
   }
 
+  #append(data: Uint8Array): Promise<unknown> {
+    const { enqueue, raft } = this.#host;
+    return new Promise((resolve, reject) =>
+      enqueue((now) => {
+        if (raft.validateProposal(data.length) === undefined) resolve(raft.propose(data, now, EntryType.session));
+        else reject(new NotReadyError('the leader is not accepting entries'));
+      }),
+    );
+  }
+
   /** A faulty migration is a result, as text, so that the leader can tell it from a member that is not ready. */
   serve({ marker, version }: RehearsalRequest, caller: RemoteCaller): void {
-    const { applier, calls, options, versions } = this.#host;
+    const { applier, options, versions } = this.#host;
     const isCanceled = (): boolean => this.#isStopped;
     if (marker === undefined || version === undefined)
       return void versions.rehearse(isCanceled).catch(describeThrown).then(caller.resolve);
     if (!versions.known.includes(version))
       return caller.resolve(`its release skips version ${version}; deploy the same release to all members`);
+    let timer: Timer | undefined;
+    let start = (): void => {};
     const giveUp = (): void => {
-      this.#waiting.delete(giveUp);
       disarm();
+      timer?.cancel();
+      start();
+      this.#waiting.delete(giveUp);
       caller.reject(new AbortedError('it is loading a snapshot, or has lost contact with the leader'));
     };
-    const disarm = applier.afterMarker(encodeSessionEntry({ kind: 'close', id: marker }), () => {
-      this.#waiting.delete(giveUp);
-      const isLeader = caller.from === options.raft.id;
-      const delay = isLeader ? calls.sleep({ timeoutMs: LEADER_DELAY_MS }).catch(giveUp) : undefined;
+    const disarm = applier.afterMarker(entryOf(marker), () => {
+      const delay = new Promise<void>((resolve) => (start = resolve));
+      if (caller.from === options.raft.id) timer = options.clock.setTimer(options.clock.now() + LEADER_DELAY_MS, start);
+      else start();
       void versions
         .digestMigration(version, isCanceled, delay)
         .catch(describeThrown)
-        .then((result) => (result === undefined ? giveUp() : caller.resolve(result)));
+        .then((result) => (result === undefined ? giveUp() : caller.resolve(result)))
+        .then(() => this.#waiting.delete(giveUp));
     });
     this.#waiting.add(giveUp);
     onAbort(caller.options.signal, giveUp);
@@ -123,8 +141,11 @@ export class MigrationComparison {
 
   stop(): void {
     this.#isStopped = true;
+    this.skipped();
   }
 }
+
+const entryOf = (marker: number): Uint8Array => encodeSessionEntry({ kind: 'close', id: marker });
 
 function digestOf(id: NodeId, outcome: CallOutcome): MigrationDigest {
   if (outcome.kind === 'error') throw new NotReadyError(`node ${id} cannot rehearse: ${outcome.error.message}`);

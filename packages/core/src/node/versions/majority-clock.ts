@@ -33,27 +33,45 @@ export class MajorityClock {
   readonly #askedAt = new Map<NodeId, number>();
   #term: { readonly number: Term; readonly since: number } | undefined;
   /** Since when no majority has confirmed this node's clock. */
-  #doubt: { readonly since: number; readonly own: Offset } | undefined;
+  #doubtedAt: number | undefined;
+  /** The clock that the cluster last used, according to a majority or to the log. */
+  #trusted: Offset | undefined;
+  #loggedTime = 0;
+  #readAt: number | undefined;
+  #isKnown = true;
 
   constructor(host: MajorityClockHost) {
     this.#host = host;
   }
 
+  /** A leader that holds back commands has to look again, even if it is quiescent, or another group is measuring. */
+  get deadline(): number {
+    const { options, raft } = this.#host;
+    return this.#isKnown || raft.role !== 'leader' ? Infinity : this.#readAt! + options.raft.heartbeatIntervalMs;
+  }
+
   /** Returns undefined while the time is unknown, and starts the measurements that are due. */
   read(now: number, wallNow: number): number | undefined {
-    const { options, raft } = this.#host;
+    const { loggedTime, options, raft } = this.#host;
     const { voters } = raft.configuration;
     const own = wallNow - now;
     let agreeing = 0;
     for (const id of voters) if (Math.abs(this.#aheadMs(id, own, now) ?? Infinity) <= MAX_SKEW_MS) agreeing++;
     const isConfirmed = agreeing > voters.length / 2;
-    if (isConfirmed || raft.leaderId === undefined) this.#doubt = undefined;
-    else if (this.#doubt === undefined || hasJumped(this.#doubt.own, own)) this.#doubt = { since: now, own };
+    // An entry that has been applied since the last step tells the time of that step, unless it was replayed.
+    if (loggedTime() !== this.#loggedTime)
+      this.#trusted = loggedTime() === 0 ? undefined : loggedTime() - (this.#readAt ?? now);
+    if (isConfirmed) this.#trusted = own;
+    this.#loggedTime = loggedTime();
+    this.#readAt = now;
+    this.#isKnown = isConfirmed;
+    this.#doubtedAt = isConfirmed || raft.leaderId === undefined ? undefined : (this.#doubtedAt ?? now);
     if (raft.leaderId === undefined) return isConfirmed ? wallNow : undefined;
 
-    const hasWaited = now >= (this.#doubt?.since ?? now) + options.raft.electionTimeoutMs.min;
+    const hasWaited = now >= (this.#doubtedAt ?? now) + options.raft.electionTimeoutMs.min;
     const correctionMs = isConfirmed ? 0 : this.#correctionMs(own, now, hasWaited);
-    const isStuck = hasWaited && correctionMs === undefined && raft.role === 'leader';
+    this.#isKnown = correctionMs !== undefined;
+    const isStuck = hasWaited && !this.#isKnown && raft.role === 'leader';
     if (this.#term?.number !== raft.term) this.#term = { number: raft.term, since: now };
     // A learner may be connected only to the leader. It asks in order to report a difference.
     if (!voters.includes(options.raft.id) && raft.role !== 'leader')
@@ -68,7 +86,7 @@ export class MajorityClock {
 
   /** The distance to the median of the known clocks. */
   #correctionMs(own: Offset, now: number, hasWaited: boolean): number | undefined {
-    const { loggedTime, options, peers, raft } = this.#host;
+    const { options, peers, raft } = this.#host;
     const { voters } = raft.configuration;
     // If this clock has jumped, so may all others, as after a suspend or in a test. Older readings cannot overrule it alone.
     const current = voters.filter(
@@ -79,8 +97,8 @@ export class MajorityClock {
     const [low, high] = [known[(known.length - 1) >> 1]!, known[known.length >> 1]!];
     // The log breaks a tie, as when the first two of three members start after a power failure.
     if (high - low > MAX_SKEW_MS && !raft.hasCaughtUpWithLeader) return undefined;
-    const logged = loggedTime() === 0 ? 0 : loggedTime() - (own + now);
-    const median = Math.abs(low - logged) <= Math.abs(high - logged) ? low : high;
+    const trusted = (this.#trusted ?? own) - own;
+    const median = Math.abs(low - trusted) <= Math.abs(high - trusted) ? low : high;
     return Math.abs(median) > MAX_SKEW_MS ? median : 0;
   }
 
@@ -103,7 +121,7 @@ export class MajorityClock {
       if (map.size > MAX_PEERS) map.delete(map.keys().next().value!);
     const skewMs = await peer.measure(options.clock, () => askForTime(id));
     this.#askedAt.set(id, askedAt);
-    if (this.#doubt !== undefined && raft.role === 'leader' && !raft.isQuiescent) scheduleStep();
+    if (!this.#isKnown && raft.role === 'leader') scheduleStep();
     if (skewMs === 0) return;
     options.logger(
       'warn',

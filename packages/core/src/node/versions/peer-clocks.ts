@@ -33,6 +33,8 @@ export class PeerClock {
   /** How far the peer's clock is at least ahead of `own`, or behind it if negative. */
   aheadOf(own: Offset, now: number): number | undefined {
     if (this.reading === undefined) return undefined;
+    // A clock that differed may have been corrected since, so it must not confirm a jump to the same wrong time.
+    if (this.reading.skewMs !== 0 && hasJumped(this.reading.own, own)) return undefined;
     return now < this.#followsUntil ? 0 : clamp(own, this.reading.min, this.reading.max) - own;
   }
 

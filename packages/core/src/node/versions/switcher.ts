@@ -105,6 +105,7 @@ export class Switcher {
 
   stop(): void {
     this.#stopped.abort();
+    this.#preparation?.ended.abort();
   }
 
   status(): StateMachineVersion {

@@ -1,6 +1,13 @@
+import type { Random } from '../../../clock.js';
 import { membersOf } from '../../../consensus/configuration.js';
 import type { Raft } from '../../../consensus/raft.js';
-import { AbortedError, OverloadedError, TimeoutError } from '../../../errors.js';
+import {
+  AbortedError,
+  OverloadedError,
+  ProposalDroppedError,
+  TimeoutError,
+  UnknownOutcomeError,
+} from '../../../errors.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { NodeId } from '../../../types.js';
 import type { CallOptions, CheckResult } from '../../api.js';
@@ -14,12 +21,15 @@ import type { Digest, DigestRequest } from '../../snapshots/digests/digests.js';
 import { byValues, compare, needsValues } from './compare.js';
 import type { Report } from './compare.js';
 import type { Findings } from './findings.js';
-import type { Markers } from './markers.js';
 
 /** Hashing a large state takes longer than the default timeout of other calls. */
 const DEFAULT_TIMEOUT_MS = 60_000;
-/** Maximum attempts to send the marker to a busy member. */
+/** Maximum attempts to send the marker to a busy member, and to commit it. */
 const MAX_ATTEMPTS = 5;
+/** Session ids are log indexes, which never get this large. */
+const FIRST_MARKER = 2 ** 52;
+
+export const randomMarker = (random: Random): number => FIRST_MARKER + Math.floor(random() * 2 ** 48);
 
 export interface ChecksHost {
   readonly options: ResolvedOptions;
@@ -27,12 +37,20 @@ export interface ChecksHost {
   readonly calls: PendingCalls;
   readonly members: MemberCalls;
   readonly findings: Findings;
-  readonly markers: Markers;
+  /** Proposes the entry that closes the session with this id. */
+  proposeMarker(marker: number, options: CallOptions): Promise<unknown>;
 }
 
-/** Compares the state of all members. Each computes its digest when it applies a marker. */
+/**
+ * Compares the state of all members at one log index, without pausing writes.
+ *
+ * The check first sends a marker to every member, and then proposes an entry that contains the marker. Each member
+ * computes its digest when it applies that entry. The entry closes a session that cannot exist, so it is a no-op, and
+ * members that do not support checks can apply it safely.
+ */
 export class Checks {
   readonly #host: ChecksHost;
+  #nextMarker: number | undefined;
 
   constructor(host: ChecksHost) {
     this.#host = host;
@@ -88,8 +106,9 @@ export class Checks {
 
   /** Gets the digests at one marker. An automatic check gets no reports if too few members are ready. */
   async #collect(ids: NodeId[], task: Task, isAutomatic: boolean, withValues: boolean): Promise<Report[]> {
-    const { markers, options } = this.#host;
-    const marker = markers.create();
+    const { options } = this.#host;
+    this.#nextMarker ??= randomMarker(options.random);
+    const marker = this.#nextMarker++;
     // Both phases end before the deadline, so that one slow member does not turn the whole result into a timeout.
     const leftMs = task.deadline - options.clock.now();
     const after = (ms: number, reason: string): Promise<string> => task.sleep(ms).then(() => reason, describeThrown);
@@ -102,7 +121,7 @@ export class Checks {
       ids.map((id) => this.#arm(id, { marker, isAutomatic, withValues }, task, armingEnded)),
     );
     if (isAutomatic && armed.filter(({ isReady }) => isReady).length < 2) return [];
-    const ended = Promise.race([hashingEnded, markers.commit(marker, task).then((failure) => failure ?? hashingEnded)]);
+    const ended = Promise.race([hashingEnded, this.#mark(marker, task).then((failure) => failure ?? hashingEnded)]);
     return Promise.all(armed.map(async ({ id, end }) => reportOf(id, await Promise.race([end, ended]))));
   }
 
@@ -137,6 +156,27 @@ export class Checks {
         throw new OverloadedError(`another check is in progress on node ${id}; try again when it has finished`);
       // A member with an older version abandons an automatic check only when the leader cancels it.
       await sleep(options.raft.heartbeatIntervalMs);
+    }
+  }
+
+  /**
+   * Commits the marker, or returns the reason why it could not. Retrying is safe, because all members compute their
+   * digests at the first copy of the marker.
+   */
+  async #mark(marker: number, { signal, sleep }: Task): Promise<string | undefined> {
+    const { raft } = this.#host.options;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#host.proposeMarker(marker, { timeoutMs: 2 * raft.electionTimeoutMs.max, signal });
+        return undefined;
+      } catch (error) {
+        const isRetryable = [UnknownOutcomeError, ProposalDroppedError, TimeoutError].some(
+          (type) => error instanceof type,
+        );
+        if (!isRetryable) throw error;
+        if (attempt === MAX_ATTEMPTS) return `node ${raft.id} could not commit an entry; the check needs a quorum`;
+      }
+      await sleep(raft.heartbeatIntervalMs);
     }
   }
 }
