@@ -105,6 +105,8 @@ export class RaftState {
   readonly verifiedStores: Map<NodeId, string> = new Map();
   /** The founders without which this node has founded the cluster, until they make contact. */
   readonly absentFounders: Set<NodeId> = new Set();
+  /** Whether this process has heard from another founder of a new cluster (`extensions/command-version.ts`). */
+  hasSeenBootstrap = false;
   /** Set until the log has its first entry. */
   founding: Founding | undefined;
   /** Until this node has that cluster's log, the only cluster whose messages are accepted. Empty for any. */

@@ -22,15 +22,33 @@ type Versions = { readonly memberVersions: readonly MemberVersion[] } | undefine
 
 /** The highest command version that a member supports, or undefined if this node has not been told. */
 function versionOf(state: RaftState, id: NodeId): number | undefined {
-  const { leader, memberVersions, now, options } = state;
-  if (id === state.id) return options.commandVersion ?? 0;
-  if (leader === undefined) return memberVersions.get(id);
-  const progress = leader.progress.get(id);
-  if (progress?.hasAnswered === true) return progress.commandVersion;
+  if (id === state.id) return state.options.commandVersion ?? 0;
+  if (!state.isLeader()) return state.memberVersions.get(id);
+  const progress = state.leader.progress.get(id);
+  return progress?.hasAnswered === true ? progress.commandVersion : versionOfSilent(state, id);
+}
+
+/**
+ * The version of a member that has not responded to this leader. A definition with a `version` may be unable to run any
+ * command before its first switch, so a majority of the founders must be enough for that switch. A founder that has never
+ * been seen has no data to roll back to. Like a member that is added later, it has to arrive with the cluster's version.
+ */
+function versionOfSilent(state: Leader, id: NodeId): number | undefined {
+  const { absentFounders, configuration, leader, memberVersions, now, options } = state;
+  const isNew = isNewCluster(state);
   // The member may have restarted with another release since the bootstrap, so give it time to say so.
-  return isNewCluster(state) && now >= leader.since + options.electionTimeoutMs.max
-    ? memberVersions.get(id)
-    : undefined;
+  if (isNew && !absentFounders.has(id) && now < leader.since + options.electionTimeoutMs.max) return undefined;
+  if (!awaitsFirstSwitch(state)) return isNew ? memberVersions.get(id) : undefined;
+  const { stores, voters } = configuration;
+  const isUnseen = voters.includes(id) && !stores[id] && (isNew || Boolean(stores[state.id]));
+  if (isUnseen) return memberVersions.get(id) ?? versionOf(state, state.id);
+  return state.hasSeenBootstrap ? memberVersions.get(id) : undefined;
+}
+
+function awaitsFirstSwitch(state: RaftState): boolean {
+  const { versionedFrom } = state.options;
+  if (versionedFrom === undefined || !supportsVersion(automaticVersion(state), versionedFrom)) return false;
+  return !supportsVersion(state.configuration.commandVersion ?? 0, versionedFrom);
 }
 
 /** The highest command version that every member is known to support. */
@@ -103,7 +121,7 @@ export function recordWantedVersion(state: Leader, version: number): void {
 export function requestCommandVersion(state: RaftState, version: number): boolean {
   const isAutomatic = supportsVersion(automaticVersion(state), version);
   // A follower still has to ask, because the leader may enable this version only on demand.
-  if (isAutomatic && !state.isFollower()) return false;
+  if (isAutomatic && !state.isFollower()) return state.isLeader() && supportsVersion(attainableVersion(state), version);
   const versions = [...(versionsOfMembers(state)?.values() ?? [undefined])];
   if (versions.some((supported) => supported !== undefined && !supportsVersion(supported, version))) return false;
   if (versions.includes(undefined)) {
@@ -173,6 +191,7 @@ export function initialVersions(state: RaftState): Versions {
 /** What a member says about itself replaces an earlier report. One that says nothing supports only version 0. */
 export function recordInitialVersions(state: RaftState, message: RequestVote | RequestVoteResponse): void {
   if (!isForming(state)) return;
+  state.hasSeenBootstrap = true;
   const { configuration, memberVersions } = state;
   for (const { id, commandVersion } of message.memberVersions ?? [{ id: message.from, commandVersion: 0 }]) {
     if (configuration.voters.includes(id) && (id === message.from || !memberVersions.has(id)))

@@ -16,6 +16,8 @@ export interface CommandGateOptions {
   readonly commandNames: string | undefined;
   /** See `RaftOptions.versionedFrom`. */
   readonly versionedFrom?: number | undefined;
+  /** See `Versions.isUsed`. */
+  readonly isUsed?: (() => boolean) | undefined;
 }
 
 /** How long commands wait for members to report, per term. A longer wait would outlast a client's attempt. */
@@ -157,8 +159,10 @@ export class CommandGate {
 
   /** Whether to keep waiting for a version that all members support. */
   #waitForVersion(version: number, { commandVersion: inUse, term }: Raft, now: number): boolean {
-    const { versionedFrom } = this.#options;
+    const { isUsed, versionedFrom } = this.#options;
     if (versionedFrom === undefined || !supportsVersion(version, versionedFrom)) return true;
+    // With nothing to migrate, the switch cannot fail. It only has to commit, like the command itself.
+    if (isUsed?.() === false) return true;
     if (this.#switchWait?.term !== term || this.#switchWait.inUse !== inUse)
       this.#switchWait = { term, inUse, until: now + MAX_SWITCH_WAIT_MS };
     if (now >= this.#switchWait.until) return false;

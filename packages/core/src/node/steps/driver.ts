@@ -113,6 +113,7 @@ export class Driver<Command, Result, Query, Answer> {
     this.proposals = new Proposals(calls, {
       commandNames: options.raft.commandNames,
       versionedFrom: options.raft.versionedFrom,
+      isUsed: () => machine.traits.versions?.isUsed() ?? true,
       self: options.raft.id,
       forward,
       maxInflightBytes,
