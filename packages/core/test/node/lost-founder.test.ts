@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { testCluster } from './support/cluster.js';
+import { clusterKinds, testCluster } from './support/cluster.js';
 import type { Options, TestCluster } from './support/cluster.js';
 import { durableRecorder, recorderDisk } from './support/durable-recorder.js';
 import type { RecorderDisk } from './support/durable-recorder.js';
@@ -38,9 +38,9 @@ async function done(promise: Promise<unknown>): Promise<void> {
 
 const write = (id: string, command: string) => done(cluster.member(id).node.propose(command));
 
-describe('a cluster that two of three founders have formed', () => {
+describe.each(clusterKinds)('a cluster that two of three founders have formed, with $name', (kind) => {
   async function formWithout3(): Promise<void> {
-    cluster = testCluster({ storage: newDisk, options: defaults });
+    cluster = kind.testCluster({ storage: newDisk, options: defaults });
     for (const id of ['1', '2']) await start(id, { isNew: true });
     await write('1', 'first');
   }

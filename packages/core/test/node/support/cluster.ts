@@ -1,9 +1,11 @@
+import { setImmediate } from 'node:timers/promises';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
 import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import { createNode } from '../../../src/index.js';
 import type { LogLevel, Message, NodeId, RaftNode, RaftNodeOptions, Transport } from '../../../src/index.js';
-import { recorder } from './recorder.js';
+import { watch } from './outcome.js';
+import { recorder, versionedRecorder } from './recorder.js';
 import type { Ask, Recorder } from './recorder.js';
 import { tappedStorage } from './tapped-storage.js';
 import type { TappedStorage } from './tapped-storage.js';
@@ -50,6 +52,7 @@ export interface TestCluster {
 export interface ClusterOptions {
   /** Defaults to 1, 2 and 3. The first has the shortest election timeout, so it wins the first election. */
   readonly ids?: readonly NodeId[];
+  readonly machine?: () => Recorder;
   readonly options?: Partial<Options> | ((id: NodeId, clock: VirtualClock) => Partial<Options>);
   /** Methods to add to or override on a member's transport. */
   readonly transport?: (id: NodeId) => Partial<Transport>;
@@ -59,8 +62,28 @@ export interface ClusterOptions {
 
 const address = (id: NodeId): string => `127.0.0.1:700${id}`;
 
+/** A node with a `version` replays its log during `start`, in tasks that the clock holds. */
+function driveStart(node: TestNode, clock: VirtualClock): void {
+  const start = node.start.bind(node);
+  node.start = async () => {
+    const starting = start();
+    const outcome = watch(starting);
+    await setImmediate();
+    while (outcome.end === 'hanging') await clock.turn();
+    return starting;
+  };
+}
+
+/** For `describe.each`. A definition with a `version` adds steps to the start of a cluster and of a member. */
+export const clusterKinds = [recorder, versionedRecorder].map((machine) => ({
+  name: machine.name,
+  isVersioned: machine === versionedRecorder,
+  testCluster: (options?: ClusterOptions): TestCluster => testCluster({ machine, ...options }),
+}));
+
 export function testCluster({
   ids = ['1', '2', '3'],
+  machine = recorder,
   options = {},
   transport: ownTransports = () => ({}),
   storage: makeStorage = () => tappedStorage(),
@@ -97,7 +120,7 @@ export function testCluster({
       id,
       storage,
       transport,
-      stateMachine: recorder(),
+      stateMachine: machine(),
       bootstrap,
       clock,
       heartbeatIntervalMs: 50,
@@ -121,6 +144,7 @@ export function testCluster({
       log,
       logEvents,
     };
+    if (machine === versionedRecorder) driveStart(member.node, clock);
     members.set(id, member);
     return member;
   }
@@ -157,7 +181,7 @@ export function testCluster({
       const old = members.get(id) as Member;
       await old.node.stop();
       await transports.get(id)?.close();
-      const member = make(id, storage ?? old.storage, { stateMachine: recorder(), ...own }, transport);
+      const member = make(id, storage ?? old.storage, { stateMachine: machine(), ...own }, transport);
       await transports.get(id)?.start();
       return member;
     },

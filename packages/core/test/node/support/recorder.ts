@@ -1,3 +1,5 @@
+import { defineStateMachine } from '../../../src/index.js';
+import { traitsOf, withTraits } from '../../../src/node/machine/traits.js';
 import type { Applied, Codec, StateMachine } from '../../../src/index.js';
 
 export const textCodec: Codec<string> = {
@@ -52,4 +54,35 @@ export function recorder(before?: (entries: readonly Applied<string>[]) => void 
       applied.splice(0, applied.length, ...lines.map((line) => JSON.parse(line) as Applied<string>));
     },
   };
+}
+
+const definition = defineStateMachine({
+  version: 1,
+  initial: { applied: [] as Applied<string>[] },
+  commands: {
+    record(state, entry: Applied<string>) {
+      state.applied.push(entry);
+      return `${entry.command}@${entry.index}`;
+    },
+  },
+  queries: { applied: (state) => state.applied },
+});
+
+/** A recorder that keeps its state in a definition with a `version`, so every command needs the first switch. */
+export function versionedRecorder(): Recorder {
+  const inner = definition() as unknown as Required<StateMachine<unknown, string, unknown, Applied<string>[]>>;
+  const machine: Recorder = {
+    ...recorder(),
+    get applied() {
+      return inner.query(['applied']) as Applied<string>[];
+    },
+    commandVersions: { latest: 1, of: () => 1 },
+    apply: (entries) => inner.apply(entries.map((entry) => ({ ...entry, command: ['record', { ...entry }] }))),
+    query: () => machine.applied.map(({ command }) => command),
+    snapshot: () => inner.snapshot(),
+    restore: (chunks, index) => inner.restore(chunks, index),
+  };
+  const { identity, hosts, versions } = traitsOf(inner);
+  // Omit the alarms. A leader that runs them hands over when it stops, and tests await `stop` without driving the clock.
+  return withTraits(machine, { identity, hosts, versions: { ...versions!, attach: () => () => {} } });
 }
