@@ -45,6 +45,7 @@ export async function startLocalMember(
   options: LoadedOptions,
   resolved: ResolvedOptions,
   code: MemberCode,
+  beforeStart?: (node: EmbeddedNode) => void,
 ): Promise<LocalMember> {
   const { id = '1', directory: root, members, clusterTokens, tls, logger } = resolved;
   const { clientTokens, electionTimeoutMs, priority, stateMachine } = options;
@@ -87,6 +88,7 @@ export async function startLocalMember(
     maxMemoryBytes: options.maxMemoryBytes ?? Math.floor(totalMemoryBytes() / 4),
     serviceOptions: () => ({ tokens }),
     extend: app && ((store) => hostApp(store, app.instanceOf(stateMachine!), options.commandVersions)),
+    beforeStart: async ({ node }) => beforeStart?.(node),
     names,
     commands: { transport: 'tcp', tlsFlags: tls === undefined ? [] : ['--tls'] },
   }).catch((error: unknown) => explainStartError(error, options, files));

@@ -38,6 +38,8 @@ export interface RaftOptions {
   readonly commandVersion?: number | undefined;
   /** The highest command version that this node enables as the leader without a request. Default `commandVersion`. */
   readonly automaticVersion?: number | undefined;
+  /** A command version whose application part is the highest that this node reports (`withAppVersionOf`). */
+  readonly appVersionLimit?: number | undefined;
   /** For a definition with a `version`: the lowest command version that needs a switch, and time entries after it. */
   readonly versionedFrom?: number | undefined;
   /** This node's record for `Configuration.commandNames`, if its commands have names. */

@@ -130,6 +130,12 @@ export class Raft extends RaftStatus {
     Object.assign(this.#atBusy(now).options, { automaticVersion });
   }
 
+  setAppVersionLimit(appVersionLimit: number | undefined, now: number): void {
+    const state = this.#atBusy(now);
+    Object.assign(state.options, { appVersionLimit });
+    if (state.isFollower() && state.leaderId !== undefined) state.follower.mustReply = true;
+  }
+
   receive(message: Message, now: number): void {
     const state = this.#at(now);
     if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;

@@ -4,7 +4,7 @@ import { assert, majorityLostData } from './assert.js';
 import { caughtUp, firstSendableIndex, requestSnapshot } from './compaction.js';
 import { canCampaign, recognizeLeader } from './election.js';
 import { namesToReport, startReporting } from './extensions/command-names.js';
-import { adoptLeaderVersions, versionsFor } from './extensions/command-version.js';
+import { adoptLeaderVersions, ownVersion, versionsFor } from './extensions/command-version.js';
 import { reportedPriority } from './extensions/priority.js';
 import { announcesQuiescence, followQuiescence } from './extensions/quiescence.js';
 import { recordReport } from './extensions/follower-report.js';
@@ -133,7 +133,7 @@ function reply(
     storeId: state.options.storeId,
     clusterUuid: state.clusterUuid,
     priority: reportedPriority(state, canCampaign(state)),
-    commandVersion: state.options.commandVersion,
+    commandVersion: ownVersion(state),
     wantedVersion: state.follower?.wantedVersion,
     promiseMs: statedPromiseMs(state),
     clockDriftPpm: clockDriftPpm(state),

@@ -1,6 +1,6 @@
 import type { Configuration, Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import type { ActiveRole } from './effects.js';
-import { isCommandVersionKnown, switchVersionOf, versionsOfMembers } from './extensions/command-version.js';
+import { isCommandVersionKnown, ownVersion, switchVersionOf, versionsOfMembers } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
 import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
@@ -160,6 +160,11 @@ export class RaftStatus {
   get hasCaughtUpWithLeader(): boolean {
     const { appliedIndex, follower, leader } = this.state;
     return appliedIndex >= (leader?.emptyEntryIndex ?? follower?.firstCommit ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The command version that this member reports to the others. */
+  get ownVersion(): number {
+    return ownVersion(this.state) ?? 0;
   }
 
   /** Each member's highest command version, where the leader knows it. Undefined if the leader has not reported them. */

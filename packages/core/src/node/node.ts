@@ -145,6 +145,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       clock,
       hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
+      limitAppVersion: (limit) => this.#limitAppVersion(limit),
       expectManager: () => void (this.#isManaged = true),
       bootstrapsAlone: watchSoleFounder(this.#options, this.#events, options.transport),
       ownTransport: (beforeClose) => {
@@ -540,6 +541,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     applySettings(this.#options, this.#given, this.#lease.traits);
     const driver = this.#state === 'running' ? this.#driver : undefined;
     driver?.steps.enqueue((now) => driver.raft.setAutomaticVersion(automatic, now));
+  }
+
+  #limitAppVersion(appVersionLimit: number | undefined): void {
+    Object.assign(this.#options.raft, { appVersionLimit });
+    const driver = this.#state === 'running' ? this.#driver : undefined;
+    driver?.steps.enqueue((now) => driver.raft.setAppVersionLimit(appVersionLimit, now));
   }
 
   /** Throws if the node cannot take a call now. */

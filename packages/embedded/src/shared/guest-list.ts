@@ -20,6 +20,13 @@ export class GuestList {
     this.#onChange = onChange;
   }
 
+  /** The versions of the guests that are not in the roster. */
+  get unlistedVersions(): number[] {
+    return [...this.#guests.values()].flatMap(({ state }) =>
+      state === undefined || state.isListed ? [] : state.appVersion,
+    );
+  }
+
   get isEmpty(): boolean {
     return this.#guests.size === 0;
   }

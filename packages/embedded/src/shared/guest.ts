@@ -6,6 +6,7 @@ import type { MeetingPoint } from './meeting-point.js';
 import { controlToken, decode, encode } from './protocol.js';
 import type { ControlRequest, ControlResponse, HostRecord, WorkerState } from './protocol.js';
 import type { Role, RoleEnd } from './role.js';
+import { noteUnlisted } from './roster.js';
 
 /** How much longer a guest waits than the host, whose timeout error names the cause. */
 const responseMarginMs = 250;
@@ -26,6 +27,7 @@ export class Guest implements Role {
     const guest = new Guest(meetingPoint, await meetingPoint.read());
     try {
       await guest.#call({ type: 'update', state });
+      if (guest.#host.isListed !== true) await noteUnlisted(meetingPoint, guest.appVersion);
       return guest;
     } catch (error) {
       await guest.release();

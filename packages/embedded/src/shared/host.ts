@@ -12,6 +12,7 @@ import type { MeetingPoint } from './meeting-point.js';
 import { controlToken, decode, encode } from './protocol.js';
 import type { ControlRequest, WorkerState } from './protocol.js';
 import type { Role, RoleEnd } from './role.js';
+import type { Roster } from './roster.js';
 import { diskWaitMs, finishesWithin } from '../time-limit.js';
 import { explainMissing } from './missing-feature.js';
 
@@ -31,6 +32,8 @@ export interface HostOptions {
   readonly unlock: () => Promise<void>;
   readonly clusterId: string;
   readonly appVersion: number;
+  readonly isListed: boolean | undefined;
+  readonly roster: Roster;
   readonly closeGraceMs: number;
   readonly isTakeover: boolean;
   /** Whether this process can host the node again only from a snapshot. */
@@ -63,10 +66,18 @@ export class Host implements Role {
 
   /** Takes ownership of the member and the lock, and releases both if it fails. */
   static async start(options: HostOptions): Promise<Host> {
-    const { meetingPoint, member, clusterId, appVersion, logger } = options;
+    const { meetingPoint, member, clusterId, appVersion, isListed, logger } = options;
     const host = new Host(options);
     const socket = meetingPoint.newSocketName();
-    const record = { pid: process.pid, socket, token: member.localToken, clusterId, appVersion, nodeId: host.nodeId };
+    const record = {
+      pid: process.pid,
+      socket,
+      token: member.localToken,
+      clusterId,
+      appVersion,
+      isListed,
+      nodeId: host.nodeId,
+    };
     const listen = async (): Promise<void> => {
       host.#server = await serveSocket({
         listen: (server) => meetingPoint.listen(server, socket),
@@ -108,7 +119,9 @@ export class Host implements Role {
     return this.#hasFailed ? undefined : this.#member.node.whileLeader(job);
   }
 
-  async update({ hasJobs }: WorkerState): Promise<void> {
+  async update({ hasJobs, isClosing }: WorkerState): Promise<void> {
+    // A closing host outlives its guests. Stopping all workers in order to roll back must not cause the switch.
+    if (isClosing) this.#options.roster.close();
     this.#hasJobs = hasJobs;
     this.#onChange();
   }
@@ -152,6 +165,7 @@ export class Host implements Role {
   async #stop(options: HandoverOptions): Promise<void> {
     const { meetingPoint, unlock, logger } = this.#options;
     this.#isStopping = true;
+    this.#options.roster.close();
     this.#yieldTimer?.cancel();
     this.#handoverTimer?.cancel();
     this.#pendingHandover = undefined;
@@ -176,6 +190,7 @@ export class Host implements Role {
   }
 
   #onChange(): void {
+    this.#options.roster.update(this.#guests.unlistedVersions);
     this.#wake?.();
     const next = this.#isStopping ? undefined : this.#guests.successor?.state;
     const { appVersion } = this.#options;

@@ -12,6 +12,7 @@ export interface HostRecord {
   readonly clusterId: string;
   readonly nodeId: NodeId;
   readonly appVersion: number;
+  readonly isListed?: boolean | undefined;
 }
 
 /** The token that marks a connection for {@link ControlRequest}s. */
@@ -22,6 +23,8 @@ export interface WorkerState {
   readonly joinedAt: number;
   /** `commandVersions.latest` of the application's state machine, or -1 without one. */
   readonly appVersion: number;
+  /** Whether the process is in the roster (`roster.ts`). */
+  readonly isListed?: boolean | undefined;
   readonly hasJobs: boolean;
   readonly isClosing: boolean;
 }

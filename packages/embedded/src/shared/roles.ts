@@ -1,10 +1,10 @@
 import { RaftError, StorageError, TimeoutError } from '@raft/core';
-import { isError, realTime } from '@raft/core/internal';
+import { internalsOf, isError, realTime, versionPair } from '@raft/core/internal';
 import { checkDirectoryUse, isDenied, missingFeatureHint, warnIfStalled } from '@raft/storage-common/internal';
 import { instanceOf } from '../app/instance.js';
 import type { MemberCode } from '../member-code.js';
 import { startLocalMember } from '../member.js';
-import type { LocalMember } from '../member.js';
+import type { EmbeddedNode, LocalMember } from '../member.js';
 import { directoryUse } from '../options.js';
 import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Guest } from './guest.js';
@@ -12,6 +12,7 @@ import { Host } from './host.js';
 import { MeetingPoint } from './meeting-point.js';
 import type { WorkerState } from './protocol.js';
 import { ReusableMachine } from './reusable-machine.js';
+import { listWorker, Roster } from './roster.js';
 import { isTemporaryFailure } from './temporary-failure.js';
 
 /** How long the chosen successor has to take the lock before the other processes try. */
@@ -47,6 +48,7 @@ export class Roles {
   #tooOld: RaftError | undefined;
   /** Set if `stateMachine` is an instance. */
   readonly #machine: ReusableMachine | undefined;
+  #unlist: (() => Promise<void>) | undefined;
   #retryMs = 0;
   #retryAt = -Infinity;
 
@@ -61,17 +63,32 @@ export class Roles {
       this.#machine = new ReusableMachine(instanceOf(stateMachine), resolved.logger);
   }
 
+  /** Prepares the directory, and adds this process to the roster until {@link exit}. Returns whether it is listed. */
+  async enter(appVersion: number): Promise<boolean> {
+    const { logger } = this.#resolved;
+    const enter = async (): Promise<void> => {
+      await checkDirectoryUse(directoryUse(this.#directory, this.#options));
+      await this.#meetingPoint.create().catch(this.#throwAsStorageError);
+      // A process must be able to join although the disk is full.
+      this.#unlist = await listWorker(this.#meetingPoint, appVersion).catch(
+        (error: unknown) => void logger('debug', 'cannot add this process to the list of workers', { error }),
+      );
+    };
+    await warnIfStalled(this.#directory, logger, enter());
+    return this.#unlist !== undefined;
+  }
+
+  async exit(): Promise<void> {
+    await this.#unlist?.();
+  }
+
   /** Throws like `joinCluster`, and {@link TimeoutError} if the holder of the lock does not respond. */
   async find(search: Search): Promise<Host | Guest> {
-    if (search.isTakeover) return this.#find(search);
-    const use = directoryUse(this.#directory, this.#options);
-    const creating = checkDirectoryUse(use).then(() => this.#meetingPoint.create().catch(this.#throwAsStorageError));
-    await warnIfStalled(this.#directory, this.#resolved.logger, creating);
     const role = await this.#find(search);
-    if (role instanceof Host) return role;
+    if (search.isTakeover || role instanceof Host) return role;
     try {
       // If the directory was empty, the host has since decided whether it is a scratch directory.
-      await checkDirectoryUse(use);
+      await checkDirectoryUse(directoryUse(this.#directory, this.#options));
       return role;
     } catch (error) {
       await role.release();
@@ -126,7 +143,7 @@ export class Roles {
     if (this.#tooOld !== undefined || this.#machine?.isBusy === true) return undefined;
     try {
       const unlock = await this.#meetingPoint.tryLock().catch(this.#throwAsStorageError);
-      return unlock && (await this.#host(unlock, isTakeover, state().appVersion));
+      return unlock && (await this.#host(unlock, isTakeover, state()));
     } catch (error) {
       if (isTakeover && this.survives(error)) return undefined;
       throw error;
@@ -162,15 +179,18 @@ export class Roles {
     throw error;
   }
 
-  async #host(unlock: () => Promise<void>, isTakeover: boolean, appVersion: number): Promise<Host> {
+  async #host(unlock: () => Promise<void>, isTakeover: boolean, { appVersion, isListed }: WorkerState): Promise<Host> {
     const meetingPoint = this.#meetingPoint;
     const { clusterId, logger } = this.#resolved;
     const { closeGraceMs = 5000 } = this.#options;
+    const roster = new Roster(meetingPoint);
     let member: LocalMember;
     try {
       await meetingPoint.prepare(isTakeover).catch(this.#throwAsStorageError);
-      member = await this.#startMember();
+      await roster.scan().catch(this.#throwAsStorageError);
+      member = await this.#startMember((node) => this.#limitVersion(node, roster, appVersion));
     } catch (error) {
+      roster.close();
       await unlock().catch(this.#throwAsStorageError);
       throw error;
     }
@@ -180,6 +200,8 @@ export class Roles {
       unlock,
       clusterId,
       appVersion,
+      isListed,
+      roster,
       closeGraceMs,
       isTakeover,
       needsSnapshot: () => this.#machine?.needsSnapshot === true,
@@ -190,12 +212,28 @@ export class Roles {
     return host;
   }
 
-  async #startMember(): Promise<LocalMember> {
+  /** Makes the node report the version of the oldest worker. A sole member would switch in its first step, so call this before. */
+  #limitVersion(node: EmbeddedNode, roster: Roster, appVersion: number): void {
+    let limit = appVersion;
+    roster.onChange = () => {
+      const oldest = Math.min(appVersion, roster.oldestVersion);
+      if (oldest === limit) return;
+      limit = oldest;
+      internalsOf(node)!.limitAppVersion(limit < appVersion ? versionPair(0, limit) : undefined);
+      if (limit === appVersion) return;
+      const has = limit < 0 ? 'no stateMachine' : `version ${limit}`;
+      const message = `another worker has ${has}; a switch to version ${appVersion} waits until all older workers have exited`;
+      this.#resolved.logger('info', message, { event: 'older_worker' });
+    };
+    roster.onChange();
+  }
+
+  async #startMember(beforeStart: (node: EmbeddedNode) => void): Promise<LocalMember> {
     const options = { ...this.#options, ...(this.#machine && { stateMachine: await this.#machine.prepare() }) };
     const deadline = realTime.now() + maxReleaseMs;
     for (;;) {
       try {
-        return await startLocalMember(options, this.#resolved, this.#code);
+        return await startLocalMember(options, this.#resolved, this.#code, beforeStart);
       } catch (error) {
         const code = error instanceof RaftError ? error.code : undefined;
         if ((code !== 'RAFT_STORAGE_IN_USE' && code !== 'RAFT_ADDRESS_IN_USE') || realTime.now() >= deadline)

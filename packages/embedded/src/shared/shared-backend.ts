@@ -54,15 +54,22 @@ export async function joinShared(
 ): Promise<Backend> {
   const roles = new Roles(options, resolved, directory, code);
   const appVersion = appVersionOf(options);
-  const state = { joinedAt: realTime.wallNow(), appVersion, hasJobs: false, isClosing: false };
+  const joinedAt = realTime.wallNow();
+  const isListed = await roles.enter(appVersion);
+  const state = { joinedAt, appVersion, isListed, hasJobs: false, isClosing: false };
   const deadline = realTime.now() + maxJoinMs;
-  const role = await roles.find({
-    isTakeover: false,
-    shouldDefer: false,
-    state: () => state,
-    deadline: () => deadline,
-  });
-  return new SharedBackend(roles, role, state, resolved.logger);
+  try {
+    const role = await roles.find({
+      isTakeover: false,
+      shouldDefer: false,
+      state: () => state,
+      deadline: () => deadline,
+    });
+    return new SharedBackend(roles, role, state, resolved.logger);
+  } catch (error) {
+    await roles.exit();
+    throw error;
+  }
 }
 
 /**
@@ -180,6 +187,14 @@ class SharedBackend implements Backend {
 
   /** Resolves as {@link Role.close} does. Rejects only after {@link stop} was called. */
   async #run(first: Role): Promise<boolean> {
+    try {
+      return await this.#follow(first);
+    } finally {
+      await this.#roles.exit();
+    }
+  }
+
+  async #follow(first: Role): Promise<boolean> {
     for (let role: Role | undefined = first; role !== undefined;) {
       this.#assume(role);
       // If both have happened, finish the takeover first: the previous host relies on it.

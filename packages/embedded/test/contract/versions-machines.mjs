@@ -19,8 +19,9 @@ const v0 = defineStateMachine({
 });
 
 /** @param {(old: Record<string, number>) => { counts: Record<string, number> }} migrate */
-const defineV1 = (migrate) =>
+const defineV1 = (migrate, automatic = true) =>
   defineStateMachine({
+    automatic,
     version: 1,
     previous: v0,
     initial: { counts: noCounts },
@@ -39,6 +40,8 @@ const defineV1 = (migrate) =>
 const v1 = defineV1((old) => ({
   counts: Object.fromEntries(Object.entries(old).map(([key, count]) => [key, count + 100])),
 }));
+
+const held = defineV1((counts) => ({ counts }), false);
 
 const faulty = defineV1((old) => {
   if ('a' in old) throw new Error('the migration has a bug');
@@ -72,6 +75,6 @@ const v2 = defineObjects({
   },
 });
 
-export const definitions = { v0, v1, v2, faulty };
+export const definitions = { v0, v1, v2, held, faulty };
 
 export default definitions[/** @type {keyof typeof definitions} */ (new URL(import.meta.url).search.slice(1))];

@@ -282,18 +282,44 @@ describe.concurrent('a versioned stateMachine', () => {
     await using cluster = await prepare(mode, 1);
     const old = await cluster.deploy(0, 'v0');
     await old.app.propose(['add', 'a'], patient);
-    const lock = await old.kv.lock('lock', { ttlMs: forever });
 
     await expect(cluster.start(0, 'faulty')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: bug });
     expect(await old.app.propose(['add', 'a'], patient)).toBe(2);
 
     const next = await cluster.start(0, 'v1');
-    expect(await next.app.propose(['add', 'a'], patient)).toBe(103);
-    expect(await old.app.propose(['add', 'a'], patient)).toBe(104);
+    const lock = await next.kv.lock('lock', { ttlMs: forever });
+    expect(await next.app.propose(['add', 'a'], patient)).toBe(3);
     const last = await cluster.start(0, 'v2');
-    expect(await last.app.propose(['add', 'a'], patient)).toBe(1105);
+    expect(await old.app.propose(['add', 'a'], patient)).toBe(4);
+    await old.close();
+    await untilCount(last.app, 104);
     await expectCodes(next.app);
     expect([lock.isHeld(), old.fatal, next.fatal]).toEqual([true, [], []]);
+    await next.close();
+    await untilCount(last.app, 1104);
+  });
+
+  it.for(modes('shared, thread', isShared))('waits for the oldest worker of a follower (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 2);
+    const [, old] = await cluster.form('v0');
+    await old!.app.propose(['add', 'a'], patient);
+    const next = await cluster.start(1, 'v1');
+    const leader = await cluster.deploy(0, 'v1');
+    await vi.waitFor(async () => {
+      if ((await cluster.statusOf(0)).role !== 'leader') await leader.kv.transferLeadership('0');
+    });
+    for (const [at, { app }] of [leader, next].entries()) {
+      await app.read(['count', 'a'], patient);
+      await expect(app.propose(['now', 'a'], patient)).rejects.toThrow('its oldest worker');
+      expect((await cluster.statusOf(at)).stateMachineVersion).toMatchObject({ active: 0, waitingFor: ['1'] });
+    }
+    await old!.close();
+    await untilCount(next.app, 101);
+  });
+
+  it.for(modes('plain'))('accepts the first call of every member of a new cluster (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    await Promise.all([0, 1, 2].map(async (at) => expectTime((await cluster.start(at, 'v2')).app)));
   });
 
   const hasData = ({ isInMemory }: Mode): boolean => isInMemory !== true;

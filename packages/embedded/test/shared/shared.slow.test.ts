@@ -86,7 +86,8 @@ it('keeps the node running until the workers that close with the host have relea
   finish();
   await Promise.all(closing);
   expect(hosts).toEqual(['a']);
-  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.new', 'sentinel.sock']);
+  expect(readdirSync(join(directory, 'workers')).toSorted()).toEqual(['LOCK', 'host.new', 'live', 'sentinel.sock']);
+  expect(readdirSync(join(directory, 'workers', 'live'))).toEqual([]);
   const alone = await start({ directory });
   expect(await alone.kv.tryWithLock('lock', () => {})).toMatchObject({ acquired: true });
 });
@@ -120,6 +121,12 @@ it('never sends a new command to an old state machine, and lets old workers wait
   const { optionsOf, hosts } = await machine();
   const fatal: unknown[] = [];
   const errors: string[] = [];
+  const first = closeLater(await joinCluster({ ...optionsOf('first'), stateMachine: () => counter(0) }));
+  await first.app.propose(['add']);
+  const upgraded = closeLater(await joinCluster({ ...optionsOf('new'), stateMachine: () => counter(1) }));
+  await expect(upgraded.app.propose(['reset'])).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  await first.close();
+  await expect.poll(() => upgraded.app.propose(['reset']), soon).toBe(0);
   const { logger } = optionsOf('old');
   const old = closeLater(
     await joinCluster({
@@ -132,15 +139,12 @@ it('never sends a new command to an old state machine, and lets old workers wait
       ),
     }),
   );
-  await old.app.propose(['add']);
-  const upgraded = closeLater(await joinCluster({ ...optionsOf('new'), stateMachine: () => counter(1) }));
-  expect(await upgraded.app.propose(['reset'])).toBe(0);
   expect(await old.app.propose(['add'])).toBe(1);
   await upgraded.close();
   await expect.poll(() => errors, soon).toHaveLength(1);
   closeLater(await joinCluster({ ...optionsOf('next'), stateMachine: () => counter(1) }));
   expect(await old.app.read(['count'])).toBe(1);
-  expect({ hosts, fatal }).toEqual({ hosts: ['old', 'new', 'next'], fatal: [] });
+  expect({ hosts, fatal }).toEqual({ hosts: ['first', 'new', 'next'], fatal: [] });
   await old.close();
 });
 

@@ -34,7 +34,7 @@ export class Exchange {
       hasLog,
       leaderAddress,
       storeId: control.storeId,
-      commandVersion: control.options.commandVersion ?? 0,
+      commandVersion: raft.ownVersion,
       incarnation: this.#incarnation,
       sequence: ++this.#sequence,
       term: raft.term,

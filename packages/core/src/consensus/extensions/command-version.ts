@@ -20,9 +20,17 @@ import type { Follower, Leader, RaftState } from '../state.js';
 
 type Versions = { readonly memberVersions: readonly MemberVersion[] } | undefined;
 
+/** The version that this member reports. A limit only delays a version, and cannot take back the one in use. */
+export function ownVersion({ configuration, options }: RaftState): number | undefined {
+  const { appVersionLimit, commandVersion } = options;
+  if (appVersionLimit === undefined || commandVersion === undefined) return commandVersion;
+  const limit = coveringVersion(withAppVersionOf(commandVersion, appVersionLimit), configuration.commandVersion ?? 0);
+  return commonVersion(commandVersion, limit);
+}
+
 /** The highest command version that a member supports, or undefined if this node has not been told. */
 function versionOf(state: RaftState, id: NodeId): number | undefined {
-  if (id === state.id) return state.options.commandVersion ?? 0;
+  if (id === state.id) return ownVersion(state) ?? 0;
   if (!state.isLeader()) return state.memberVersions.get(id);
   const progress = state.leader.progress.get(id);
   return progress?.hasAnswered === true ? progress.commandVersion : versionOfSilent(state, id);
@@ -229,6 +237,10 @@ function requestAutomaticVersion(state: Follower): void {
 
 /** Each member's version as the leader knows it. Undefined if the leader has not said, as earlier releases do not. */
 export function versionsOfMembers(state: RaftState): ReadonlyMap<NodeId, number | undefined> | undefined {
+  const own = ownVersion(state);
+  // The leader sends no list to a member that reports the version in use.
+  if (!state.isLeader() && own !== state.options.commandVersion && own === (state.configuration.commandVersion ?? 0))
+    return new Map([[state.id, own]]);
   if (!state.isLeader() && state.follower?.hasLeaderVersions !== true) return undefined;
   return new Map([...membersOf(state.configuration)].map((id) => [id, versionOf(state, id)]));
 }

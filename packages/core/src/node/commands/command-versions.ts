@@ -82,6 +82,8 @@ function causesOf(version: number, { leaderId, memberVersions }: VersionStatus):
       );
     }
   }
+  if ([...memberVersions.values()].some((each) => secondVersion(each ?? version) < secondVersion(version)))
+    causes.push('with shared, a node has the version of its oldest worker');
   return causes.length > 0
     ? causes
     : [
