@@ -10,8 +10,11 @@ export interface NodeInternals {
   listeningMs(): number;
   /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */
   raiseAutomaticVersion(version: number): void;
-  /** Sets `RaftOptions.appVersionLimit`, before or after `start`. For a node that an older process may have to take over. */
-  limitAppVersion(limit: number | undefined): void;
+  /**
+   * Sets `RaftOptions.appVersionLimit`, before or after `start`, for a node that an older process may have to take over.
+   * Present only for a definition with a `version`, whose `previous` can serve the calls meanwhile.
+   */
+  readonly limitAppVersion: ((limit: number | undefined) => void) | undefined;
   /** Says that membership will be automatic. The node replays its log before the autopilot can start. */
   expectManager(): void;
   /** Says that the host's settings let this node bootstrap alone, and how to change them. Call it before `start`. */

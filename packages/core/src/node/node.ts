@@ -145,7 +145,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       clock,
       hasStopped,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
-      limitAppVersion: (limit) => this.#limitAppVersion(limit),
+      limitAppVersion: traits.versions && ((limit) => this.#limitAppVersion(limit)),
       expectManager: () => void (this.#isManaged = true),
       bootstrapsAlone: watchSoleFounder(this.#options, this.#events, options.transport),
       ownTransport: (beforeClose) => {

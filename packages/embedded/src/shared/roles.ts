@@ -214,15 +214,16 @@ export class Roles {
 
   /** Makes the node report the version of the oldest worker. A sole member would switch in its first step, so call this before. */
   #limitVersion(node: EmbeddedNode, roster: Roster, appVersion: number): void {
+    const { limitAppVersion } = internalsOf(node)!;
+    if (limitAppVersion === undefined) return;
     let limit = appVersion;
     roster.onChange = () => {
       const oldest = Math.min(appVersion, roster.oldestVersion);
       if (oldest === limit) return;
       limit = oldest;
-      internalsOf(node)!.limitAppVersion(limit < appVersion ? versionPair(0, limit) : undefined);
+      limitAppVersion(limit < appVersion ? versionPair(0, limit) : undefined);
       if (limit === appVersion) return;
-      const has = limit < 0 ? 'no stateMachine' : `version ${limit}`;
-      const message = `another worker has ${has}; a switch to version ${appVersion} waits until all older workers have exited`;
+      const message = `another worker has version ${limit}; a switch to version ${appVersion} waits until all older workers have exited`;
       this.#resolved.logger('info', message, { event: 'older_worker' });
     };
     roster.onChange();

@@ -85,8 +85,9 @@ export class Roster {
     this.#meetingPoint = meetingPoint;
   }
 
+  /** A worker without a state machine does not count, because it may use only the store, and never be upgraded. */
   get oldestVersion(): number {
-    return Math.min(...this.#entries.map(versionOf), ...this.#unlistedGuests);
+    return Math.min(...[...this.#entries.map(versionOf), ...this.#unlistedGuests].filter((version) => version >= 0));
   }
 
   /** Call this once guests can connect, and whenever they change. */

@@ -62,9 +62,15 @@ describe.concurrent('a shared member', () => {
     await vi.waitFor(next.useNewCommand);
   });
 
-  it.for(['v0', 'store'] as const)('returns to its old workers if the first new one exits (%s)', async (release) => {
+  it('does not wait for a worker that uses only the store', async () => {
     await using member = prepare();
-    const old = await member.start(release);
+    await (await member.start('store')).ready(patient);
+    await expect((await member.start('v1')).useNewCommand()).resolves.toBeTypeOf('number');
+  });
+
+  it('returns to its old workers if the first new one exits', async () => {
+    await using member = prepare();
+    const old = await member.start('v0');
     const next = await member.start('v1');
     await expect(next.useNewCommand()).rejects.toThrow('its oldest worker');
     await next.close();

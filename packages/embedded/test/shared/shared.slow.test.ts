@@ -121,12 +121,6 @@ it('never sends a new command to an old state machine, and lets old workers wait
   const { optionsOf, hosts } = await machine();
   const fatal: unknown[] = [];
   const errors: string[] = [];
-  const first = closeLater(await joinCluster({ ...optionsOf('first'), stateMachine: () => counter(0) }));
-  await first.app.propose(['add']);
-  const upgraded = closeLater(await joinCluster({ ...optionsOf('new'), stateMachine: () => counter(1) }));
-  await expect(upgraded.app.propose(['reset'])).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
-  await first.close();
-  await expect.poll(() => upgraded.app.propose(['reset']), soon).toBe(0);
   const { logger } = optionsOf('old');
   const old = closeLater(
     await joinCluster({
@@ -139,12 +133,15 @@ it('never sends a new command to an old state machine, and lets old workers wait
       ),
     }),
   );
+  await old.app.propose(['add']);
+  const upgraded = closeLater(await joinCluster({ ...optionsOf('new'), stateMachine: () => counter(1) }));
+  expect(await upgraded.app.propose(['reset'])).toBe(0);
   expect(await old.app.propose(['add'])).toBe(1);
   await upgraded.close();
   await expect.poll(() => errors, soon).toHaveLength(1);
   closeLater(await joinCluster({ ...optionsOf('next'), stateMachine: () => counter(1) }));
   expect(await old.app.read(['count'])).toBe(1);
-  expect({ hosts, fatal }).toEqual({ hosts: ['first', 'new', 'next'], fatal: [] });
+  expect({ hosts, fatal }).toEqual({ hosts: ['old', 'new', 'next'], fatal: [] });
   await old.close();
 });
 
