@@ -32,10 +32,12 @@ export class PeerClock {
 
   /** How far the peer's clock is at least ahead of `own`, or behind it if negative. */
   aheadOf(own: Offset, now: number): number | undefined {
-    if (this.reading === undefined) return undefined;
+    const { reading } = this;
+    if (reading === undefined) return undefined;
+    const aheadMs = now < this.#followsUntil ? 0 : clamp(own, reading.min, reading.max) - own;
     // A clock that differed may have been corrected since, so it must not confirm a jump to the same wrong time.
-    if (this.reading.skewMs !== 0 && hasJumped(this.reading.own, own)) return undefined;
-    return now < this.#followsUntil ? 0 : clamp(own, this.reading.min, this.reading.max) - own;
+    const isSuspect = reading.skewMs !== 0 && hasJumped(reading.own, own) && Math.abs(aheadMs) <= MAX_SKEW_MS;
+    return isSuspect ? undefined : aheadMs;
   }
 
   /** Resolves with the skew if the clocks have begun to differ, and otherwise with 0. */
