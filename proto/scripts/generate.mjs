@@ -103,6 +103,14 @@ function $defineOneOf(prototype, name, fields) {
 const $hasOwn = $Object.hasOwnProperty;
 `;
 
+// In a short string, protobufjs writes a lone surrogate as invalid UTF-8, and the receiver rejects the whole message.
+// Write U+FFFD instead, as TextEncoder does for the handwritten codecs.
+const wellFormed = `
+function $wellFormed(text) {
+    return text.toWellFormed?.() ?? text;
+}
+`;
+
 function run(script, args) {
   const result = spawnSync(process.execPath, [join(cli, 'bin', script), ...args], { cwd: root, encoding: 'utf8' });
   if (result.status !== 0) throw new Error(`${script} failed: ${result.stderr || result.stdout}`);
@@ -169,6 +177,11 @@ function withSharedChecks(code) {
   return replaceAll(text, '\nconst $root =', `${boundsChecks}\nconst $root =`);
 }
 
+function withWellFormedStrings(code) {
+  const text = code.replaceAll(/\.string\(([^()]+)\)/g, '.string($$wellFormed($1))');
+  return replaceAll(text, '\nconst $root =', `${wellFormed}\nconst $root =`);
+}
+
 // Exports a short alias for each package, such as kvV1, both as a value and as a type namespace.
 function shortNames(keyword) {
   return ['raft', 'kv'].map((name) => `export ${keyword} ${name}V1 = ${name}.v1;\n`).join('');
@@ -182,10 +195,8 @@ function generate(folder) {
   run('pbts', ['--out', types, code]);
   // The declarations are derived from the comments. Now that they exist, regenerate the code without comments.
   run('pbjs', [...pbjsOptions.split(' '), '--no-comments', '--out', code, ...sources]);
-  writeFileSync(
-    code,
-    `${withSharedChecks(withSharedUnknowns(withNumbers(readFileSync(code, 'utf8')))).trimEnd()}\n\n${shortNames('const')}`,
-  );
+  const text = withWellFormedStrings(withSharedChecks(withSharedUnknowns(withNumbers(readFileSync(code, 'utf8')))));
+  writeFileSync(code, `${text.trimEnd()}\n\n${shortNames('const')}`);
   const typings = replaceAll(readFileSync(types, 'utf8'), 'import Long = require("long");\n', '');
   writeFileSync(types, `${typings.trimEnd()}\n\n${shortNames('import')}`);
   const descriptors = join(folder, 'descriptors.ts');

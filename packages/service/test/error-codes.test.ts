@@ -113,3 +113,23 @@ describe('the code of a thrown error', () => {
     ]);
   });
 });
+
+it('replaces a lone surrogate in an error message, and keeps it in arguments and results', async () => {
+  const functions = {
+    'echo\ud83d': (_state: object, text: string) => text,
+    reject(_state: object, text: string): never {
+      throw new Error(text);
+    },
+  };
+  const stateMachine = defineStateMachine({ initial: {}, commands: functions, queries: functions });
+  const { reach } = await startCluster(stateMachine, { bootstrap: { 1: '1' } });
+  const client = closedAfterTest(connect({ ...reach, stateMachine }));
+  const cut = '😀😀'.slice(0, 3);
+  expect(await client.propose(['echo\ud83d', cut])).toBe(cut);
+  expect(await client.read(['echo\ud83d', cut])).toBe(cut);
+  expect(await errorOf(client.propose(['reject', cut]))).toMatchObject({
+    code: 'RAFT_COMMAND_REJECTED',
+    message: '😀\ufffd',
+  });
+  expect(await errorOf(client.read(['reject', cut]))).toMatchObject({ message: 'the query failed: 😀\ufffd' });
+});

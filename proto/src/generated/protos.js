@@ -79,6 +79,10 @@ function $defineOneOf(prototype, name, fields) {
 
 const $hasOwn = $Object.hasOwnProperty;
 
+function $wellFormed(text) {
+    return text.toWellFormed?.() ?? text;
+}
+
 const $root = {};
 
 export const raft = $root.raft = (() => {
@@ -110,7 +114,7 @@ export const raft = $root.raft = (() => {
                 if (message.version != null && $hasOwn.call(message, "version") && message.version !== 0)
                     writer.uint32(8).uint32(message.version);
                 if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
-                    writer.uint32(18).string(message.groupId);
+                    writer.uint32(18).string($wellFormed(message.groupId));
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.raft.v1.Message.encode(message.messages[i], writer.uint32(26).fork(), _depth + 1).ldelim();
@@ -212,9 +216,9 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.from != null && $hasOwn.call(message, "from") && message.from !== "")
-                    writer.uint32(10).string(message.from);
+                    writer.uint32(10).string($wellFormed(message.from));
                 if (message.to != null && $hasOwn.call(message, "to") && message.to !== "")
-                    writer.uint32(18).string(message.to);
+                    writer.uint32(18).string($wellFormed(message.to));
                 if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(24).uint64(message.term);
                 if (message.requestVote != null && $hasOwn.call(message, "requestVote"))
@@ -240,7 +244,7 @@ export const raft = $root.raft = (() => {
                 if (message.proposeResponse != null && $hasOwn.call(message, "proposeResponse"))
                     $root.raft.v1.ProposeResponse.encode(message.proposeResponse, writer.uint32(114).fork(), _depth + 1).ldelim();
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid"))
-                    writer.uint32(122).string(message.clusterUuid);
+                    writer.uint32(122).string($wellFormed(message.clusterUuid));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -423,7 +427,7 @@ export const raft = $root.raft = (() => {
                 if (message.lastLogTerm != null && $hasOwn.call(message, "lastLogTerm") && $isNonZero(message.lastLogTerm))
                     writer.uint32(32).uint64(message.lastLogTerm);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(42).string(message.storeId);
+                    writer.uint32(42).string($wellFormed(message.storeId));
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(50).fork(), _depth + 1).ldelim();
@@ -578,7 +582,7 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(16).uint64(message.commandVersion);
                 if (message.$unknowns != null)
@@ -663,14 +667,14 @@ export const raft = $root.raft = (() => {
                 if (message.granted != null && $hasOwn.call(message, "granted") && message.granted !== false)
                     writer.uint32(16).bool(message.granted);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(26).string(message.storeId);
+                    writer.uint32(26).string($wellFormed(message.storeId));
                 if (message.removedBy != null && $hasOwn.call(message, "removedBy") && $isNonZero(message.removedBy))
                     writer.uint32(32).uint64(message.removedBy);
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.candidateStoreId != null && $hasOwn.call(message, "candidateStoreId") && message.candidateStoreId !== "")
-                    writer.uint32(50).string(message.candidateStoreId);
+                    writer.uint32(50).string($wellFormed(message.candidateStoreId));
                 if (message.unverified != null && $hasOwn.call(message, "unverified") && message.unverified !== false)
                     writer.uint32(56).bool(message.unverified);
                 if (message.$unknowns != null)
@@ -811,7 +815,7 @@ export const raft = $root.raft = (() => {
                 if (message.quiesce != null && $hasOwn.call(message, "quiesce") && message.quiesce !== false)
                     writer.uint32(48).bool(message.quiesce);
                 if (message.recordedStoreId != null && $hasOwn.call(message, "recordedStoreId"))
-                    writer.uint32(58).string(message.recordedStoreId);
+                    writer.uint32(58).string($wellFormed(message.recordedStoreId));
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(66).fork(), _depth + 1).ldelim();
@@ -959,7 +963,7 @@ export const raft = $root.raft = (() => {
                 if (message.rejection != null && $hasOwn.call(message, "rejection"))
                     $root.raft.v1.Rejection.encode(message.rejection, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(34).string(message.storeId);
+                    writer.uint32(34).string($wellFormed(message.storeId));
                 if (message.priority != null && $hasOwn.call(message, "priority") && message.priority !== 0)
                     writer.uint32(40).uint32(message.priority);
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
@@ -971,7 +975,7 @@ export const raft = $root.raft = (() => {
                 if (message.wantedVersion != null && $hasOwn.call(message, "wantedVersion") && $isNonZero(message.wantedVersion))
                     writer.uint32(72).uint64(message.wantedVersion);
                 if (message.commandNames != null && $hasOwn.call(message, "commandNames"))
-                    writer.uint32(82).string(message.commandNames);
+                    writer.uint32(82).string($wellFormed(message.commandNames));
                 if (message.unverified != null && $hasOwn.call(message, "unverified") && message.unverified !== false)
                     writer.uint32(88).bool(message.unverified);
                 if (message.$unknowns != null)
@@ -1353,7 +1357,7 @@ export const raft = $root.raft = (() => {
                 if (message.outcome != null && $hasOwn.call(message, "outcome") && message.outcome !== 0)
                     writer.uint32(40).uint32(message.outcome);
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(50).string(message.storeId);
+                    writer.uint32(50).string($wellFormed(message.storeId));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1521,9 +1525,9 @@ export const raft = $root.raft = (() => {
                 if (message.lease != null && $hasOwn.call(message, "lease") && message.lease !== false)
                     writer.uint32(16).bool(message.lease);
                 if (message.admin != null && $hasOwn.call(message, "admin"))
-                    writer.uint32(26).string(message.admin);
+                    writer.uint32(26).string($wellFormed(message.admin));
                 if (message.storeId != null && $hasOwn.call(message, "storeId"))
-                    writer.uint32(34).string(message.storeId);
+                    writer.uint32(34).string($wellFormed(message.storeId));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1621,7 +1625,7 @@ export const raft = $root.raft = (() => {
                 if (message.index != null && $hasOwn.call(message, "index"))
                     writer.uint32(16).uint64(message.index);
                 if (message.admin != null && $hasOwn.call(message, "admin"))
-                    writer.uint32(26).string(message.admin);
+                    writer.uint32(26).string($wellFormed(message.admin));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1969,11 +1973,11 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
-                    writer.uint32(10).string(message.groupId);
+                    writer.uint32(10).string($wellFormed(message.groupId));
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
-                    writer.uint32(18).string(message.clusterUuid);
+                    writer.uint32(18).string($wellFormed(message.clusterUuid));
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(26).string(message.storeId);
+                    writer.uint32(26).string($wellFormed(message.storeId));
                 if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(32).bool(message.hasLog);
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
@@ -2093,22 +2097,22 @@ export const raft = $root.raft = (() => {
                 if (message.kind != null && $hasOwn.call(message, "kind") && message.kind !== 0)
                     writer.uint32(16).int32(message.kind);
                 if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
-                    writer.uint32(26).string(message.clusterId);
+                    writer.uint32(26).string($wellFormed(message.clusterId));
                 if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                    writer.uint32(34).string(message.nodeId);
+                    writer.uint32(34).string($wellFormed(message.nodeId));
                 if (message.targetId != null && $hasOwn.call(message, "targetId") && message.targetId !== "")
-                    writer.uint32(42).string(message.targetId);
+                    writer.uint32(42).string($wellFormed(message.targetId));
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                    writer.uint32(50).string(message.address);
+                    writer.uint32(50).string($wellFormed(message.address));
                 if (message.identities != null && message.identities.length)
                     for (let i = 0; i < message.identities.length; ++i)
                         $root.raft.v1.GroupIdentity.encode(message.identities[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.probe != null && $hasOwn.call(message, "probe") && message.probe !== false)
                     writer.uint32(64).bool(message.probe);
                 if (message.foundAt != null && $hasOwn.call(message, "foundAt") && message.foundAt !== "")
-                    writer.uint32(74).string(message.foundAt);
+                    writer.uint32(74).string($wellFormed(message.foundAt));
                 if (message.token != null && $hasOwn.call(message, "token") && message.token !== "")
-                    writer.uint32(82).string(message.token);
+                    writer.uint32(82).string($wellFormed(message.token));
                 if (message.nonce != null && $hasOwn.call(message, "nonce") && message.nonce.length)
                     writer.uint32(90).bytes(message.nonce);
                 if (message.proof != null && $hasOwn.call(message, "proof") && message.proof.length)
@@ -2304,11 +2308,11 @@ export const raft = $root.raft = (() => {
                 if (message.accepted != null && $hasOwn.call(message, "accepted") && message.accepted !== false)
                     writer.uint32(8).bool(message.accepted);
                 if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
-                    writer.uint32(18).string(message.clusterId);
+                    writer.uint32(18).string($wellFormed(message.clusterId));
                 if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                    writer.uint32(26).string(message.nodeId);
+                    writer.uint32(26).string($wellFormed(message.nodeId));
                 if (message.reason != null && $hasOwn.call(message, "reason") && message.reason !== "")
-                    writer.uint32(34).string(message.reason);
+                    writer.uint32(34).string($wellFormed(message.reason));
                 if (message.version != null && $hasOwn.call(message, "version") && message.version !== 0)
                     writer.uint32(40).uint32(message.version);
                 if (message.identities != null && message.identities.length)
@@ -2319,7 +2323,7 @@ export const raft = $root.raft = (() => {
                 if (message.recorded != null && $hasOwn.call(message, "recorded"))
                     $root.raft.v1.RecordedAddress.encode(message.recorded, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.transportId != null && $hasOwn.call(message, "transportId") && message.transportId !== "")
-                    writer.uint32(74).string(message.transportId);
+                    writer.uint32(74).string($wellFormed(message.transportId));
                 if (message.takesBulk != null && $hasOwn.call(message, "takesBulk") && message.takesBulk !== false)
                     writer.uint32(120).bool(message.takesBulk);
                 if (message.$unknowns != null)
@@ -2462,7 +2466,7 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                    writer.uint32(10).string(message.address);
+                    writer.uint32(10).string($wellFormed(message.address));
                 if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && $isNonZero(message.configurationIndex))
                     writer.uint32(16).uint64(message.configurationIndex);
                 if (message.$unknowns != null)
@@ -2759,7 +2763,7 @@ export const raft = $root.raft = (() => {
                 if (message.payload != null && $hasOwn.call(message, "payload"))
                     writer.uint32(18).bytes(message.payload);
                 if (message.error != null && $hasOwn.call(message, "error"))
-                    writer.uint32(26).string(message.error);
+                    writer.uint32(26).string($wellFormed(message.error));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -2841,7 +2845,7 @@ export const raft = $root.raft = (() => {
                 if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(8).uint64(message.term);
                 if (message.votedFor != null && $hasOwn.call(message, "votedFor") && message.votedFor !== "")
-                    writer.uint32(18).string(message.votedFor);
+                    writer.uint32(18).string($wellFormed(message.votedFor));
                 if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && $isNonZero(message.commitIndex))
                     writer.uint32(24).uint64(message.commitIndex);
                 if (message.promiseMs != null && $hasOwn.call(message, "promiseMs") && $isNonZero(message.promiseMs))
@@ -3013,13 +3017,13 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
-                    writer.uint32(10).string(message.clusterId);
+                    writer.uint32(10).string($wellFormed(message.clusterId));
                 if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                    writer.uint32(18).string(message.nodeId);
+                    writer.uint32(18).string($wellFormed(message.nodeId));
                 if (message.groupId != null && $hasOwn.call(message, "groupId") && message.groupId !== "")
-                    writer.uint32(26).string(message.groupId);
+                    writer.uint32(26).string($wellFormed(message.groupId));
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(34).string(message.storeId);
+                    writer.uint32(34).string($wellFormed(message.storeId));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -3127,7 +3131,7 @@ export const raft = $root.raft = (() => {
                 if (message.hardState != null && $hasOwn.call(message, "hardState"))
                     $root.raft.v1.HardState.encode(message.hardState, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
-                    writer.uint32(58).string(message.frameKey);
+                    writer.uint32(58).string($wellFormed(message.frameKey));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -3325,7 +3329,7 @@ export const raft = $root.raft = (() => {
                 if (message.last != null && $hasOwn.call(message, "last"))
                     $root.raft.v1.LogPosition.encode(message.last, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
-                    writer.uint32(58).string(message.frameKey);
+                    writer.uint32(58).string($wellFormed(message.frameKey));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -3535,7 +3539,7 @@ export const raft = $root.raft = (() => {
                 if (message.configurationIndex != null && $hasOwn.call(message, "configurationIndex") && $isNonZero(message.configurationIndex))
                     writer.uint32(40).uint64(message.configurationIndex);
                 if (message.frameKey != null && $hasOwn.call(message, "frameKey") && message.frameKey !== "")
-                    writer.uint32(50).string(message.frameKey);
+                    writer.uint32(50).string($wellFormed(message.frameKey));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -3636,7 +3640,7 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.what != null && $hasOwn.call(message, "what") && message.what !== "")
-                    writer.uint32(10).string(message.what);
+                    writer.uint32(10).string($wellFormed(message.what));
                 if (message.files != null && message.files.length)
                     for (let i = 0; i < message.files.length; ++i)
                         $root.raft.v1.FileChange.encode(message.files[i], writer.uint32(18).fork(), _depth + 1).ldelim();
@@ -3714,7 +3718,7 @@ export const raft = $root.raft = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.name != null && $hasOwn.call(message, "name") && message.name !== "")
-                    writer.uint32(10).string(message.name);
+                    writer.uint32(10).string($wellFormed(message.name));
                 if (message.removed != null && $hasOwn.call(message, "removed") && message.removed !== false)
                     writer.uint32(16).bool(message.removed);
                 if (message.madeBytes != null && $hasOwn.call(message, "madeBytes") && message.madeBytes !== 0)
@@ -3913,13 +3917,13 @@ export const raft = $root.raft = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.voters != null && message.voters.length)
                     for (let i = 0; i < message.voters.length; ++i)
-                        writer.uint32(10).string(message.voters[i]);
+                        writer.uint32(10).string($wellFormed(message.voters[i]));
                 if (message.outgoing != null && message.outgoing.length)
                     for (let i = 0; i < message.outgoing.length; ++i)
-                        writer.uint32(18).string(message.outgoing[i]);
+                        writer.uint32(18).string($wellFormed(message.outgoing[i]));
                 if (message.learners != null && message.learners.length)
                     for (let i = 0; i < message.learners.length; ++i)
-                        writer.uint32(26).string(message.learners[i]);
+                        writer.uint32(26).string($wellFormed(message.learners[i]));
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
                         $root.raft.v1.Configuration.Address.encode(message.addresses[i], writer.uint32(34).fork(), _depth + 1).ldelim();
@@ -3928,9 +3932,9 @@ export const raft = $root.raft = (() => {
                         $root.raft.v1.Configuration.Store.encode(message.stores[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.returning != null && message.returning.length)
                     for (let i = 0; i < message.returning.length; ++i)
-                        writer.uint32(50).string(message.returning[i]);
+                        writer.uint32(50).string($wellFormed(message.returning[i]));
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
-                    writer.uint32(58).string(message.clusterUuid);
+                    writer.uint32(58).string($wellFormed(message.clusterUuid));
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(64).uint64(message.commandVersion);
                 if (message.commandNames != null && message.commandNames.length)
@@ -4061,9 +4065,9 @@ export const raft = $root.raft = (() => {
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
                     if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                        writer.uint32(10).string(message.nodeId);
+                        writer.uint32(10).string($wellFormed(message.nodeId));
                     if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                        writer.uint32(18).string(message.address);
+                        writer.uint32(18).string($wellFormed(message.address));
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
                     return writer;
@@ -4136,9 +4140,9 @@ export const raft = $root.raft = (() => {
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
                     if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                        writer.uint32(10).string(message.nodeId);
+                        writer.uint32(10).string($wellFormed(message.nodeId));
                     if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                        writer.uint32(18).string(message.storeId);
+                        writer.uint32(18).string($wellFormed(message.storeId));
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
                     return writer;
@@ -4211,9 +4215,9 @@ export const raft = $root.raft = (() => {
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
                     if (message.nodeId != null && $hasOwn.call(message, "nodeId") && message.nodeId !== "")
-                        writer.uint32(10).string(message.nodeId);
+                        writer.uint32(10).string($wellFormed(message.nodeId));
                     if (message.names != null && $hasOwn.call(message, "names") && message.names !== "")
-                        writer.uint32(18).string(message.names);
+                        writer.uint32(18).string($wellFormed(message.names));
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
                     return writer;
@@ -4522,7 +4526,7 @@ export const kv = $root.kv = (() => {
                 if (message.payload != null && $hasOwn.call(message, "payload"))
                     $root.kv.v1.Response.encode(message.payload, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.error != null && $hasOwn.call(message, "error"))
-                    writer.uint32(26).string(message.error);
+                    writer.uint32(26).string($wellFormed(message.error));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -5667,13 +5671,13 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.code != null && $hasOwn.call(message, "code") && message.code !== "")
-                    writer.uint32(10).string(message.code);
+                    writer.uint32(10).string($wellFormed(message.code));
                 if (message.message != null && $hasOwn.call(message, "message") && message.message !== "")
-                    writer.uint32(18).string(message.message);
+                    writer.uint32(18).string($wellFormed(message.message));
                 if (message.leaderId != null && $hasOwn.call(message, "leaderId") && message.leaderId !== "")
-                    writer.uint32(26).string(message.leaderId);
+                    writer.uint32(26).string($wellFormed(message.leaderId));
                 if (message.leaderAddress != null && $hasOwn.call(message, "leaderAddress") && message.leaderAddress !== "")
-                    writer.uint32(34).string(message.leaderAddress);
+                    writer.uint32(34).string($wellFormed(message.leaderAddress));
                 if (message.maybeDone != null && $hasOwn.call(message, "maybeDone") && message.maybeDone !== false)
                     writer.uint32(40).bool(message.maybeDone);
                 if (message.oldestRevision != null && $hasOwn.call(message, "oldestRevision") && $isNonZero(message.oldestRevision))
@@ -5687,7 +5691,7 @@ export const kv = $root.kv = (() => {
                 if (message.lacksCluster != null && $hasOwn.call(message, "lacksCluster") && message.lacksCluster !== false)
                     writer.uint32(80).bool(message.lacksCluster);
                 if (message.causeCodeString != null && $hasOwn.call(message, "causeCodeString"))
-                    writer.uint32(90).string(message.causeCodeString);
+                    writer.uint32(90).string($wellFormed(message.causeCodeString));
                 if (message.causeCodeNumber != null && $hasOwn.call(message, "causeCodeNumber"))
                     writer.uint32(97).double(message.causeCodeNumber);
                 if (message.$unknowns != null)
@@ -9454,7 +9458,7 @@ export const kv = $root.kv = (() => {
                 if (message.ifFree != null && $hasOwn.call(message, "ifFree") && message.ifFree !== false)
                     writer.uint32(24).bool(message.ifFree);
                 if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
-                    writer.uint32(34).string(message.owner);
+                    writer.uint32(34).string($wellFormed(message.owner));
                 if (message.standby != null && $hasOwn.call(message, "standby") && message.standby !== false)
                     writer.uint32(40).bool(message.standby);
                 if (message.session != null && $hasOwn.call(message, "session"))
@@ -9574,7 +9578,7 @@ export const kv = $root.kv = (() => {
                 if (message.ifFree != null && $hasOwn.call(message, "ifFree") && message.ifFree !== false)
                     writer.uint32(24).bool(message.ifFree);
                 if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
-                    writer.uint32(34).string(message.owner);
+                    writer.uint32(34).string($wellFormed(message.owner));
                 if (message.permits != null && $hasOwn.call(message, "permits") && message.permits !== 0)
                     writer.uint32(40).uint32(message.permits);
                 if (message.session != null && $hasOwn.call(message, "session"))
@@ -9780,7 +9784,7 @@ export const kv = $root.kv = (() => {
                 if (message.ids != null && message.ids.length)
                     writer.uint32(10).uint64s(message.ids);
                 if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
-                    writer.uint32(18).string(message.owner);
+                    writer.uint32(18).string($wellFormed(message.owner));
                 if (message.agesMs != null && message.agesMs.length)
                     writer.uint32(26).uint64s(message.agesMs);
                 if (message.heldMs != null && message.heldMs.length)
@@ -10280,7 +10284,7 @@ export const kv = $root.kv = (() => {
                     if (message.holdsLock != null && $hasOwn.call(message, "holdsLock") && message.holdsLock !== false)
                         writer.uint32(40).bool(message.holdsLock);
                     if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
-                        writer.uint32(50).string(message.owner);
+                        writer.uint32(50).string($wellFormed(message.owner));
                     if (message.ageMs != null && $hasOwn.call(message, "ageMs"))
                         writer.uint32(56).uint64(message.ageMs);
                     if (message.heldMs != null && $hasOwn.call(message, "heldMs"))
@@ -10561,7 +10565,7 @@ export const kv = $root.kv = (() => {
                     if (message.token != null && $hasOwn.call(message, "token") && $isNonZero(message.token))
                         writer.uint32(8).uint64(message.token);
                     if (message.owner != null && $hasOwn.call(message, "owner") && message.owner !== "")
-                        writer.uint32(18).string(message.owner);
+                        writer.uint32(18).string($wellFormed(message.owner));
                     if (message.heldMs != null && $hasOwn.call(message, "heldMs") && $isNonZero(message.heldMs))
                         writer.uint32(24).uint64(message.heldMs);
                     if (message.$unknowns != null)
@@ -11158,7 +11162,7 @@ export const kv = $root.kv = (() => {
                 if (message.query != null && $hasOwn.call(message, "query"))
                     writer.uint32(10).bytes(message.query);
                 if (message.cursor != null && $hasOwn.call(message, "cursor") && message.cursor !== "")
-                    writer.uint32(18).string(message.cursor);
+                    writer.uint32(18).string($wellFormed(message.cursor));
                 if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(24).uint32(message.waitMs);
                 if (message.restart != null && $hasOwn.call(message, "restart") && message.restart !== false)
@@ -11257,7 +11261,7 @@ export const kv = $root.kv = (() => {
                 if (message.answer != null && $hasOwn.call(message, "answer"))
                     writer.uint32(10).bytes(message.answer);
                 if (message.cursor != null && $hasOwn.call(message, "cursor") && message.cursor !== "")
-                    writer.uint32(18).string(message.cursor);
+                    writer.uint32(18).string($wellFormed(message.cursor));
                 if (message.unchanged != null && $hasOwn.call(message, "unchanged") && message.unchanged !== false)
                     writer.uint32(24).bool(message.unchanged);
                 if (message.$unknowns != null)
@@ -11416,15 +11420,15 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.clusterId != null && $hasOwn.call(message, "clusterId") && message.clusterId !== "")
-                    writer.uint32(18).string(message.clusterId);
+                    writer.uint32(18).string($wellFormed(message.clusterId));
                 if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
-                    writer.uint32(26).string(message.role);
+                    writer.uint32(26).string($wellFormed(message.role));
                 if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(32).uint64(message.term);
                 if (message.leaderId != null && $hasOwn.call(message, "leaderId") && message.leaderId !== "")
-                    writer.uint32(42).string(message.leaderId);
+                    writer.uint32(42).string($wellFormed(message.leaderId));
                 if (message.commitIndex != null && $hasOwn.call(message, "commitIndex") && $isNonZero(message.commitIndex))
                     writer.uint32(48).uint64(message.commitIndex);
                 if (message.appliedIndex != null && $hasOwn.call(message, "appliedIndex") && $isNonZero(message.appliedIndex))
@@ -11441,9 +11445,9 @@ export const kv = $root.kv = (() => {
                     for (let i = 0; i < message.peers.length; ++i)
                         $root.kv.v1.PeerStatus.encode(message.peers[i], writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.version != null && $hasOwn.call(message, "version") && message.version !== "")
-                    writer.uint32(106).string(message.version);
+                    writer.uint32(106).string($wellFormed(message.version));
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(114).string(message.storeId);
+                    writer.uint32(114).string($wellFormed(message.storeId));
                 if (message.diskFull != null && $hasOwn.call(message, "diskFull") && message.diskFull !== false)
                     writer.uint32(120).bool(message.diskFull);
                 if (message.healthy != null && $hasOwn.call(message, "healthy") && message.healthy !== false)
@@ -11457,7 +11461,7 @@ export const kv = $root.kv = (() => {
                 if (message.writeP99Ms != null && $hasOwn.call(message, "writeP99Ms") && !$Object.is(message.writeP99Ms, 0))
                     writer.uint32(161).double(message.writeP99Ms);
                 if (message.votedFor != null && $hasOwn.call(message, "votedFor") && message.votedFor !== "")
-                    writer.uint32(170).string(message.votedFor);
+                    writer.uint32(170).string($wellFormed(message.votedFor));
                 if (message.terms != null && message.terms.length)
                     for (let i = 0; i < message.terms.length; ++i)
                         $root.kv.v1.TermStart.encode(message.terms[i], writer.uint32(178).fork(), _depth + 1).ldelim();
@@ -11467,13 +11471,13 @@ export const kv = $root.kv = (() => {
                 if (message.autopilot != null && $hasOwn.call(message, "autopilot"))
                     $root.kv.v1.AutopilotStatus.encode(message.autopilot, writer.uint32(194).fork(), _depth + 1).ldelim();
                 if (message.etcdUrl != null && $hasOwn.call(message, "etcdUrl") && message.etcdUrl !== "")
-                    writer.uint32(202).string(message.etcdUrl);
+                    writer.uint32(202).string($wellFormed(message.etcdUrl));
                 if (message.hasApp != null && $hasOwn.call(message, "hasApp") && message.hasApp !== false)
                     writer.uint32(208).bool(message.hasApp);
                 if (message.lastCheck != null && $hasOwn.call(message, "lastCheck"))
                     $root.kv.v1.LastCheck.encode(message.lastCheck, writer.uint32(218).fork(), _depth + 1).ldelim();
                 if (message.autoCheckError != null && $hasOwn.call(message, "autoCheckError") && message.autoCheckError !== "")
-                    writer.uint32(226).string(message.autoCheckError);
+                    writer.uint32(226).string($wellFormed(message.autoCheckError));
                 if (message.stateMachineVersion != null && $hasOwn.call(message, "stateMachineVersion"))
                     $root.kv.v1.StateMachineVersion.encode(message.stateMachineVersion, writer.uint32(234).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -11789,11 +11793,11 @@ export const kv = $root.kv = (() => {
                     writer.uint32(16).uint32(message.latest);
                 if (message.waitingFor != null && message.waitingFor.length)
                     for (let i = 0; i < message.waitingFor.length; ++i)
-                        writer.uint32(26).string(message.waitingFor[i]);
+                        writer.uint32(26).string($wellFormed(message.waitingFor[i]));
                 if (message.isHeld != null && $hasOwn.call(message, "isHeld") && message.isHeld !== false)
                     writer.uint32(32).bool(message.isHeld);
                 if (message.error != null && $hasOwn.call(message, "error"))
-                    writer.uint32(42).string(message.error);
+                    writer.uint32(42).string($wellFormed(message.error));
                 if (message.failingAlarms != null && $hasOwn.call(message, "failingAlarms") && message.failingAlarms !== 0)
                     writer.uint32(48).uint32(message.failingAlarms);
                 if (message.$unknowns != null)
@@ -11905,7 +11909,7 @@ export const kv = $root.kv = (() => {
                     writer.uint32(8).uint64(message.index);
                 if (message.differing != null && message.differing.length)
                     for (let i = 0; i < message.differing.length; ++i)
-                        writer.uint32(18).string(message.differing[i]);
+                        writer.uint32(18).string($wellFormed(message.differing[i]));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11982,9 +11986,9 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.phase != null && $hasOwn.call(message, "phase") && message.phase !== "")
-                    writer.uint32(10).string(message.phase);
+                    writer.uint32(10).string($wellFormed(message.phase));
                 if (message.waitingFor != null && $hasOwn.call(message, "waitingFor") && message.waitingFor !== "")
-                    writer.uint32(18).string(message.waitingFor);
+                    writer.uint32(18).string($wellFormed(message.waitingFor));
                 if (message.targetVoters != null && $hasOwn.call(message, "targetVoters") && message.targetVoters !== 0)
                     writer.uint32(24).uint32(message.targetVoters);
                 if (message.otherClusters != null && $hasOwn.call(message, "otherClusters") && message.otherClusters !== 0)
@@ -12108,17 +12112,17 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
-                    writer.uint32(18).string(message.role);
+                    writer.uint32(18).string($wellFormed(message.role));
                 if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
                     writer.uint32(25).double(message.lastContactMs);
                 if (message.stopping != null && $hasOwn.call(message, "stopping") && message.stopping !== false)
                     writer.uint32(32).bool(message.stopping);
                 if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
-                    writer.uint32(42).string(message.label);
+                    writer.uint32(42).string($wellFormed(message.label));
                 if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
-                    writer.uint32(50).string(message.zone);
+                    writer.uint32(50).string($wellFormed(message.zone));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12301,9 +12305,9 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.to != null && $hasOwn.call(message, "to") && message.to !== "")
-                    writer.uint32(10).string(message.to);
+                    writer.uint32(10).string($wellFormed(message.to));
                 if (message.kind != null && $hasOwn.call(message, "kind") && message.kind !== "")
-                    writer.uint32(18).string(message.kind);
+                    writer.uint32(18).string($wellFormed(message.kind));
                 if (message.count != null && $hasOwn.call(message, "count") && $isNonZero(message.count))
                     writer.uint32(24).uint64(message.count);
                 if (message.$unknowns != null)
@@ -13115,16 +13119,16 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.add != null && message.add.length)
                     for (let i = 0; i < message.add.length; ++i)
-                        writer.uint32(10).string(message.add[i]);
+                        writer.uint32(10).string($wellFormed(message.add[i]));
                 if (message.remove != null && message.remove.length)
                     for (let i = 0; i < message.remove.length; ++i)
-                        writer.uint32(18).string(message.remove[i]);
+                        writer.uint32(18).string($wellFormed(message.remove[i]));
                 if (message.learners != null && message.learners.length)
                     for (let i = 0; i < message.learners.length; ++i)
-                        writer.uint32(26).string(message.learners[i]);
+                        writer.uint32(26).string($wellFormed(message.learners[i]));
                 if (message.addresses != null && $hasOwn.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
-                        writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
+                        writer.uint32(34).fork().uint32(10).string($wellFormed(keys[i])).uint32(18).string($wellFormed(message.addresses[keys[i]])).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -13407,10 +13411,10 @@ export const kv = $root.kv = (() => {
                     _depth = $checkDepth(_depth, $util);
                     if (message.voters != null && message.voters.length)
                         for (let i = 0; i < message.voters.length; ++i)
-                            writer.uint32(10).string(message.voters[i]);
+                            writer.uint32(10).string($wellFormed(message.voters[i]));
                     if (message.learners != null && message.learners.length)
                         for (let i = 0; i < message.learners.length; ++i)
-                            writer.uint32(18).string(message.learners[i]);
+                            writer.uint32(18).string($wellFormed(message.learners[i]));
                     if (message.quorum != null && $hasOwn.call(message, "quorum") && message.quorum !== 0)
                         writer.uint32(24).uint32(message.quorum);
                     if (message.$unknowns != null)
@@ -13495,7 +13499,7 @@ export const kv = $root.kv = (() => {
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
                     if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                        writer.uint32(10).string(message.id);
+                        writer.uint32(10).string($wellFormed(message.id));
                     if (message.lag != null && $hasOwn.call(message, "lag"))
                         writer.uint32(16).uint64(message.lag);
                     if (message.$unknowns != null)
@@ -13727,7 +13731,7 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.target != null && $hasOwn.call(message, "target") && message.target !== "")
-                    writer.uint32(10).string(message.target);
+                    writer.uint32(10).string($wellFormed(message.target));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -14119,13 +14123,13 @@ export const kv = $root.kv = (() => {
                         writer = $Writer.create();
                     _depth = $checkDepth(_depth, $util);
                     if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                        writer.uint32(10).string(message.id);
+                        writer.uint32(10).string($wellFormed(message.id));
                     if (message.status != null && $hasOwn.call(message, "status") && message.status !== "")
-                        writer.uint32(18).string(message.status);
+                        writer.uint32(18).string($wellFormed(message.status));
                     if (message.digest != null && $hasOwn.call(message, "digest") && message.digest !== "")
-                        writer.uint32(26).string(message.digest);
+                        writer.uint32(26).string($wellFormed(message.digest));
                     if (message.reason != null && $hasOwn.call(message, "reason") && message.reason !== "")
-                        writer.uint32(34).string(message.reason);
+                        writer.uint32(34).string($wellFormed(message.reason));
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
                     return writer;
@@ -14217,7 +14221,7 @@ export const kv = $root.kv = (() => {
                     _depth = $checkDepth(_depth, $util);
                     if (message.repaired != null && message.repaired.length)
                         for (let i = 0; i < message.repaired.length; ++i)
-                            writer.uint32(10).string(message.repaired[i]);
+                            writer.uint32(10).string($wellFormed(message.repaired[i]));
                     if (message.$unknowns != null)
                         $writeUnknowns(writer, message);
                     return writer;
@@ -14637,16 +14641,16 @@ export const kv = $root.kv = (() => {
                 _depth = $checkDepth(_depth, $util);
                 if (message.voters != null && message.voters.length)
                     for (let i = 0; i < message.voters.length; ++i)
-                        writer.uint32(10).string(message.voters[i]);
+                        writer.uint32(10).string($wellFormed(message.voters[i]));
                 if (message.learners != null && message.learners.length)
                     for (let i = 0; i < message.learners.length; ++i)
-                        writer.uint32(18).string(message.learners[i]);
+                        writer.uint32(18).string($wellFormed(message.learners[i]));
                 if (message.outgoing != null && message.outgoing.length)
                     for (let i = 0; i < message.outgoing.length; ++i)
-                        writer.uint32(26).string(message.outgoing[i]);
+                        writer.uint32(26).string($wellFormed(message.outgoing[i]));
                 if (message.addresses != null && $hasOwn.call(message, "addresses"))
                     for (let keys = $Object.keys(message.addresses), i = 0; i < keys.length; ++i)
-                        writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.addresses[keys[i]]).ldelim();
+                        writer.uint32(34).fork().uint32(10).string($wellFormed(keys[i])).uint32(18).string($wellFormed(message.addresses[keys[i]])).ldelim();
                 if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(40).uint64(message.index);
                 if (message.$unknowns != null)
@@ -14778,13 +14782,13 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.matchIndex != null && $hasOwn.call(message, "matchIndex") && $isNonZero(message.matchIndex))
                     writer.uint32(16).uint64(message.matchIndex);
                 if (message.nextIndex != null && $hasOwn.call(message, "nextIndex") && $isNonZero(message.nextIndex))
                     writer.uint32(24).uint64(message.nextIndex);
                 if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
-                    writer.uint32(34).string(message.state);
+                    writer.uint32(34).string($wellFormed(message.state));
                 if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
                     writer.uint32(41).double(message.lastContactMs);
                 if (message.$unknowns != null)
@@ -14919,11 +14923,11 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                    writer.uint32(18).string(message.address);
+                    writer.uint32(18).string($wellFormed(message.address));
                 if (message.storeId != null && $hasOwn.call(message, "storeId") && message.storeId !== "")
-                    writer.uint32(26).string(message.storeId);
+                    writer.uint32(26).string($wellFormed(message.storeId));
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
                     writer.uint32(32).uint64(message.commandVersion);
                 if (message.incarnation != null && $hasOwn.call(message, "incarnation") && $isNonZero(message.incarnation))
@@ -14931,29 +14935,29 @@ export const kv = $root.kv = (() => {
                 if (message.sequence != null && $hasOwn.call(message, "sequence") && $isNonZero(message.sequence))
                     writer.uint32(48).uint64(message.sequence);
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
-                    writer.uint32(58).string(message.clusterUuid);
+                    writer.uint32(58).string($wellFormed(message.clusterUuid));
                 if (message.hasLog != null && $hasOwn.call(message, "hasLog") && message.hasLog !== false)
                     writer.uint32(64).bool(message.hasLog);
                 if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
                     writer.uint32(72).uint64(message.term);
                 if (message.leaderAddress != null && $hasOwn.call(message, "leaderAddress") && message.leaderAddress !== "")
-                    writer.uint32(82).string(message.leaderAddress);
+                    writer.uint32(82).string($wellFormed(message.leaderAddress));
                 if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
-                    writer.uint32(90).string(message.state);
+                    writer.uint32(90).string($wellFormed(message.state));
                 if (message.leaves != null && $hasOwn.call(message, "leaves") && message.leaves !== false)
                     writer.uint32(96).bool(message.leaves);
                 if (message.isUrgent != null && $hasOwn.call(message, "isUrgent") && message.isUrgent !== false)
                     writer.uint32(104).bool(message.isUrgent);
                 if (message.view != null && message.view.length)
                     for (let i = 0; i < message.view.length; ++i)
-                        writer.uint32(114).string(message.view[i]);
+                        writer.uint32(114).string($wellFormed(message.view[i]));
                 if (message.viewId != null && $hasOwn.call(message, "viewId") && $isNonZero(message.viewId))
                     writer.uint32(120).uint64(message.viewId);
                 if (message.formation != null && $hasOwn.call(message, "formation"))
                     $root.kv.v1.Formation.encode(message.formation, writer.uint32(130).fork(), _depth + 1).ldelim();
                 if (message.confirmed != null && message.confirmed.length)
                     for (let i = 0; i < message.confirmed.length; ++i)
-                        writer.uint32(138).string(message.confirmed[i]);
+                        writer.uint32(138).string($wellFormed(message.confirmed[i]));
                 if (message.roster != null && $hasOwn.call(message, "roster"))
                     $root.kv.v1.Roster.encode(message.roster, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.isDraining != null && $hasOwn.call(message, "isDraining") && message.isDraining !== false)
@@ -14964,21 +14968,21 @@ export const kv = $root.kv = (() => {
                     writer.uint32(168).bool(message.hasDirectory);
                 if (message.discovered != null && message.discovered.length)
                     for (let i = 0; i < message.discovered.length; ++i)
-                        writer.uint32(178).string(message.discovered[i]);
+                        writer.uint32(178).string($wellFormed(message.discovered[i]));
                 if (message.lastIndex != null && $hasOwn.call(message, "lastIndex") && $isNonZero(message.lastIndex))
                     writer.uint32(184).uint64(message.lastIndex);
                 if (message.lastTerm != null && $hasOwn.call(message, "lastTerm") && $isNonZero(message.lastTerm))
                     writer.uint32(192).uint64(message.lastTerm);
                 if (message.predecessor != null && $hasOwn.call(message, "predecessor") && message.predecessor !== "")
-                    writer.uint32(202).string(message.predecessor);
+                    writer.uint32(202).string($wellFormed(message.predecessor));
                 if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
-                    writer.uint32(210).string(message.label);
+                    writer.uint32(210).string($wellFormed(message.label));
                 if (message.healedFrom != null && message.healedFrom.length)
                     for (let i = 0; i < message.healedFrom.length; ++i)
-                        writer.uint32(218).string(message.healedFrom[i]);
+                        writer.uint32(218).string($wellFormed(message.healedFrom[i]));
                 if (message.removed != null && message.removed.length)
                     for (let i = 0; i < message.removed.length; ++i)
-                        writer.uint32(226).string(message.removed[i]);
+                        writer.uint32(226).string($wellFormed(message.removed[i]));
                 if (message.stopsFirst != null && $hasOwn.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(232).bool(message.stopsFirst);
                 if (message.mayReturn != null && $hasOwn.call(message, "mayReturn") && message.mayReturn !== false)
@@ -14986,7 +14990,7 @@ export const kv = $root.kv = (() => {
                 if (message.backupId != null && $hasOwn.call(message, "backupId") && $isNonZero(message.backupId))
                     writer.uint32(248).uint64(message.backupId);
                 if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
-                    writer.uint32(258).string(message.zone);
+                    writer.uint32(258).string($wellFormed(message.zone));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15323,7 +15327,7 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.clusterUuid != null && $hasOwn.call(message, "clusterUuid") && message.clusterUuid !== "")
-                    writer.uint32(10).string(message.clusterUuid);
+                    writer.uint32(10).string($wellFormed(message.clusterUuid));
                 if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
                     writer.uint32(16).uint64(message.index);
                 if (message.commandVersion != null && $hasOwn.call(message, "commandVersion") && $isNonZero(message.commandVersion))
@@ -15332,7 +15336,7 @@ export const kv = $root.kv = (() => {
                     for (let i = 0; i < message.founders.length; ++i)
                         $root.kv.v1.Founder.encode(message.founders[i], writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.predecessor != null && $hasOwn.call(message, "predecessor") && message.predecessor !== "")
-                    writer.uint32(42).string(message.predecessor);
+                    writer.uint32(42).string($wellFormed(message.predecessor));
                 if (message.heals != null && $hasOwn.call(message, "heals") && message.heals !== false)
                     writer.uint32(48).bool(message.heals);
                 if (message.$unknowns != null)
@@ -15444,9 +15448,9 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                    writer.uint32(18).string(message.address);
+                    writer.uint32(18).string($wellFormed(message.address));
                 if (message.viewId != null && $hasOwn.call(message, "viewId") && $isNonZero(message.viewId))
                     writer.uint32(24).uint64(message.viewId);
                 if (message.isVoter != null && $hasOwn.call(message, "isVoter") && message.isVoter !== false)
@@ -15557,7 +15561,7 @@ export const kv = $root.kv = (() => {
                 if (message.mayStop != null && $hasOwn.call(message, "mayStop") && message.mayStop !== false)
                     writer.uint32(40).bool(message.mayStop);
                 if (message.refusal != null && $hasOwn.call(message, "refusal") && message.refusal !== "")
-                    writer.uint32(50).string(message.refusal);
+                    writer.uint32(50).string($wellFormed(message.refusal));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -15676,13 +15680,13 @@ export const kv = $root.kv = (() => {
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
                 if (message.id != null && $hasOwn.call(message, "id") && message.id !== "")
-                    writer.uint32(10).string(message.id);
+                    writer.uint32(10).string($wellFormed(message.id));
                 if (message.address != null && $hasOwn.call(message, "address") && message.address !== "")
-                    writer.uint32(18).string(message.address);
+                    writer.uint32(18).string($wellFormed(message.address));
                 if (message.role != null && $hasOwn.call(message, "role") && message.role !== "")
-                    writer.uint32(26).string(message.role);
+                    writer.uint32(26).string($wellFormed(message.role));
                 if (message.state != null && $hasOwn.call(message, "state") && message.state !== "")
-                    writer.uint32(34).string(message.state);
+                    writer.uint32(34).string($wellFormed(message.state));
                 if (message.isAutomatic != null && $hasOwn.call(message, "isAutomatic") && message.isAutomatic !== false)
                     writer.uint32(40).bool(message.isAutomatic);
                 if (message.lastContactMs != null && $hasOwn.call(message, "lastContactMs"))
@@ -15690,11 +15694,11 @@ export const kv = $root.kv = (() => {
                 if (message.hasDirectory != null && $hasOwn.call(message, "hasDirectory") && message.hasDirectory !== false)
                     writer.uint32(56).bool(message.hasDirectory);
                 if (message.label != null && $hasOwn.call(message, "label") && message.label !== "")
-                    writer.uint32(66).string(message.label);
+                    writer.uint32(66).string($wellFormed(message.label));
                 if (message.stopsFirst != null && $hasOwn.call(message, "stopsFirst") && message.stopsFirst !== false)
                     writer.uint32(72).bool(message.stopsFirst);
                 if (message.zone != null && $hasOwn.call(message, "zone") && message.zone !== "")
-                    writer.uint32(82).string(message.zone);
+                    writer.uint32(82).string($wellFormed(message.zone));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;

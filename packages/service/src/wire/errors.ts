@@ -32,8 +32,7 @@ function mayBeDone(error: RaftError): boolean {
 export function errorToProto(error: RaftError): kvV1.Error.$Properties {
   const proto = ownFieldsOf(error);
   const causeCode = keptCodeOf(error);
-  // A lone surrogate is not valid UTF-8, so the client could not decode the response.
-  if (typeof causeCode === 'string') proto.causeCodeString = causeCode.replace(/\p{Surrogate}/gu, '\ufffd');
+  if (typeof causeCode === 'string') proto.causeCodeString = causeCode;
   else if (causeCode !== undefined) proto.causeCodeNumber = causeCode;
   return proto;
 }
