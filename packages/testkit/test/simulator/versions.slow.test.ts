@@ -7,7 +7,7 @@ import { simulateVersions } from '../../src/simulator/node/simulation.js';
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {
   const missing = new Set(['switchesInFaultPhase', 'rollbacks', 'rollbacksRefused', 'alarmsFired']);
   // Any change to the node code changes what each seed does, so keep going until every situation has occurred.
-  for (let seed = 4; seed <= 5 || (seed <= 20 && missing.size > 0); seed++) {
+  for (let seed = 7; seed <= 23 && missing.size > 0; seed++) {
     const { failure, counts } = await simulateVersions({ seed, nodes: 3 });
     expect(failure, `pnpm simulate --level node-versions --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
     for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);

@@ -1,4 +1,4 @@
-import { EntryType } from '@raft/core';
+import { CommandRejectedError, EntryType } from '@raft/core';
 import type { Applied, Entry, LogIndex } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import { timeOf } from '@raft/core/internal';
@@ -21,17 +21,30 @@ export const serialize = (command: unknown): Uint8Array => new TextEncoder().enc
 export const versionOf = (configuration: Entry | undefined): number =>
   configuration === undefined ? 0 : (decodeConfiguration(configuration.data).commandVersion ?? 0);
 
+export const isMigration = (configuration: Entry): boolean =>
+  (JSON.parse(new TextDecoder().decode(configuration.data)) as { switch?: string }).switch === 'migrate';
+
+interface ModelOptions extends RuleOptions {
+  /** `emptyIndex` is the last index at which there was no object. */
+  readonly onSwitch?: (entry: Entry, emptyIndex: LogIndex) => void;
+  /** Called when an alarm throws. `repeated` means that it was stuck before, and that nothing has repaired it since. */
+  readonly onThrow?: (index: LogIndex, kind: 'moved' | 'stuck' | 'repeated') => void;
+}
+
 /** The state that the manual promises for the committed log. It has no snapshots, no rehearsals and no lazy migrations. */
 export class Model implements Machine {
   readonly #ledger: Ledger;
-  readonly #options: RuleOptions;
+  readonly #options: ModelOptions;
   #boxes = new Map<Key, Box>(KEYS.map((key) => [key, emptyBox()]));
   #version = 0;
   #now = 0;
   #index: LogIndex = 0;
   #isUsed = false;
+  #emptyIndex: LogIndex = 0;
+  /** The alarms that have thrown without moving their deadline, and would do so again. A single state has no key. */
+  readonly #stuck = new Set<Key | undefined>();
 
-  constructor(ledger: Ledger, options: RuleOptions) {
+  constructor(ledger: Ledger, options: ModelOptions) {
     this.#ledger = ledger;
     this.#options = options;
   }
@@ -41,7 +54,9 @@ export class Model implements Machine {
       // An index beyond the ledger belongs to a restored backup, whose clock is before every deadline.
       if (index > this.#ledger.committedIndex) return { index };
       while (this.#index < index) this.#pass(this.#ledger.committed(++this.#index)!.entry);
-      return { index, result: this.#execute(parse(command)) };
+      const result = this.#execute(parse(command));
+      for (const key of this.#stuck) if (this.#boxOfAlarm(key)?.jam?.retryMs !== 0) this.#stuck.delete(key);
+      return result instanceof CommandRejectedError ? result : { index, result };
     });
   }
 
@@ -68,10 +83,11 @@ export class Model implements Machine {
   #pass(entry: Entry): void {
     const time = timeOf(entry) ?? this.#now;
     if (time > this.#now || time < this.#now - MAX_STEP_BACK_MS) this.#now = time;
+    if (this.#boxes.size === 0) this.#emptyIndex = entry.index - 1;
     if (entry.type !== EntryType.configuration) return;
+    if (versionOf(entry) > this.#version) this.#options.onSwitch?.(entry, this.#emptyIndex);
     // A leader that has restored a snapshot cannot tell that no command was applied, and migrates the initial state.
-    const fields = JSON.parse(new TextDecoder().decode(entry.data)) as { switch?: string };
-    this.#switchTo(versionOf(entry), !this.#isUsed && fields.switch !== 'migrate');
+    this.#switchTo(versionOf(entry), !this.#isUsed && !isMigration(entry));
   }
 
   #switchTo(version: number, startsOver: boolean): void {
@@ -95,10 +111,21 @@ export class Model implements Machine {
     return rules[name === 'cancel' ? 'add' : name](box, this.#now, id, delayMs, deletes);
   }
 
-  #alarm(rules: Rules, key: Key | undefined): undefined {
-    const hasObjects = this.#version > 1;
-    const box = hasObjects ? key && this.#boxes.get(key) : earliest([...this.#boxes.values()]);
-    if (box === undefined || (deadlineOf(box) ?? Infinity) > this.#now) return;
-    if (rules.fire(box, this.#now) && hasObjects) this.#boxes.delete(key!);
+  #boxOfAlarm(key: Key | undefined): Box | undefined {
+    return this.#version > 1 ? key && this.#boxes.get(key) : earliest([...this.#boxes.values()]);
+  }
+
+  #alarm(rules: Rules, key: Key | undefined): CommandRejectedError | undefined {
+    const box = this.#boxOfAlarm(key);
+    if (box === undefined || (deadlineOf(box) ?? Infinity) > this.#now) return undefined;
+    try {
+      if (rules.fire(box, this.#now) && this.#version > 1) this.#boxes.delete(key!);
+      return undefined;
+    } catch (error) {
+      const isStuck = box.jam?.retryMs === 0;
+      this.#options.onThrow?.(this.#index, this.#stuck.has(key) ? 'repeated' : isStuck ? 'stuck' : 'moved');
+      if (isStuck) this.#stuck.add(key);
+      return new CommandRejectedError(error);
+    }
   }
 }

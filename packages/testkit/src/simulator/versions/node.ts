@@ -1,13 +1,14 @@
-import { CommandVersionError } from '@raft/core';
+import { CommandVersionError, InvalidArgumentError } from '@raft/core';
 import type { NodeId, NodeStatus } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
-import { simulatedChecks, timeOf } from '@raft/core/internal';
+import { simulatedChecks } from '@raft/core/internal';
 import { participants } from '../node/checks/agreement.js';
 import type { AppliedCommand } from '../node/checks/invariants.js';
 import type { LoadScene } from '../node/clients/caller.js';
 import { replay } from '../node/cluster/machine.js';
 import { createHash } from '../node/cluster/marked-store.js';
 import type { Deployed, World } from '../node/cluster/member.js';
+import type { NodeScene } from '../node/faults/scene.js';
 import { drawProfile } from '../node/profile.js';
 import type { Profile } from '../node/profile.js';
 import { SituationCounter } from '../shared/coverage.js';
@@ -16,15 +17,20 @@ import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { must, Violation } from '../shared/violation.js';
 import { RemindersApplication, tagOf, withBytes } from './application.js';
-import { MAX_STEP_BACK_MS, Model, parse, serialize, versionOf } from './model.js';
+import { Migrations } from './migrations.js';
+import { Model, parse, serialize, versionOf } from './model.js';
 import { Operator } from './operator.js';
-import { createRelease, KEYS, NEWEST, SINCE } from './reminders.js';
-import type { Box, Command, Release, Reminder } from './reminders.js';
+import { createRelease, deadlineOf, KEYS, NEWEST, SINCE } from './reminders.js';
+import type { Box, Command, Key, Release, Reminder } from './reminders.js';
+import { checkTimes, endsWithWrongTime } from './times.js';
 import { WallClocks } from './wall-clocks.js';
 
 const MAX_LINES = 6;
 /** How long a healthy cluster may take for its next overdue alarm. The leader looks at its wall clock every second. */
 const ALARM_MS = 3000;
+/** The longest backoffs after a failed attempt. */
+const SWITCH_RETRY_MS = 30_000;
+const ALARM_RETRY_MS = 60_000;
 
 const situations = [
   'switchesInFaultPhase',
@@ -33,10 +39,18 @@ const situations = [
   'switchesTo3',
   'versionsSkipped',
   'switchesHeld',
+  'disagreementsBlocked',
+  'withdrawnVersionsBlocked',
   'rollbacks',
   'rollbacksRefused',
   'alarmsFired',
   'alarmsWithoutEffect',
+  'alarmsWithheld',
+  'alarmsJammedInFlight',
+  'alarmsMovedAndThrown',
+  'alarmsRepaired',
+  'fastClocksOverruled',
+  'slowClocksOverruled',
   'wallClockSteps',
   'stepsBackIgnored',
   'stepsBackFollowed',
@@ -69,7 +83,7 @@ export function drawVersionsProfile(rng: Rng, nodes: number | undefined): Profil
   return { ...profile, faults, features, plantsDifferences: false, hasNamedCommands: false };
 }
 
-type Scene = LoadScene & Omit<World, 'versions'>;
+type Scene = LoadScene & Omit<World, 'versions'> & Pick<NodeScene, 'writeThrough'>;
 
 /** Runs the releases of `reminders.ts` in the node simulator, and checks their switches, times and alarms. */
 export class Versions {
@@ -83,8 +97,11 @@ export class Versions {
   readonly #fired = new Map<string, number>();
   /** The highest version that a release without the hold, or a command with a new name, has asked for. */
   #wanted = 0;
-  /** The highest version that each member has ever run. */
-  readonly #highest = new Map<NodeId, number>();
+  readonly #migrations: Migrations;
+  /** Whether clients make alarms throw in this run. */
+  readonly #jams: boolean;
+  /** The box that the next command repairs. */
+  #toRepair: Key | undefined;
   /** The committed switches. */
   readonly #switches = [{ index: 0, term: 0, version: 0 }];
   #seenConfigurations = 0;
@@ -95,6 +112,8 @@ export class Versions {
     this.#rng = rng;
     this.#operator = new Operator(scene, rng.fork(), () => this.#version);
     this.#clocks = new WallClocks(scene.agenda, profile.ids, rng.fork());
+    this.#migrations = new Migrations(scene);
+    this.#jams = rng.chance(0.5);
     this.application = new RemindersApplication({
       createModel: () => new Model(scene.invariants.ledger, { maxLines: MAX_LINES }),
       drawCommand: (tag) => this.#drawCommand(tag),
@@ -112,11 +131,11 @@ export class Versions {
     const release = this.#operator.start(id);
     if (release.version < (before?.version ?? 0) && release.version >= this.#version) this.#count('rollbacks');
     this.#wanted = Math.max(this.#wanted, release.version - Number(release.isHeld));
-    this.#highest.set(id, Math.max(this.#highest.get(id) ?? 0, release.version));
     this.#clocks.attach(id, process);
     simulatedChecks.set(process, { timeScale: this.#scene.profile.checkTimeScale, createHash });
     const onAlarm = (reminder: Reminder, now: number): void => this.#alarmRan(id, reminder, now);
-    return withBytes(createRelease(release, { maxLines: MAX_LINES, onAlarm }));
+    const onMigrate = this.#migrations.started(id, release);
+    return withBytes(createRelease(release, { maxLines: MAX_LINES, onAlarm, onMigrate }));
   }
 
   async run(isOver: () => boolean): Promise<void> {
@@ -126,23 +145,27 @@ export class Versions {
 
   logged(id: NodeId, event: unknown, message: string): void {
     if (event === 'clock_skew') this.#count('clockSkewsLogged');
-    if (event === 'migration_failed' || event === 'alarm_failed')
+    if (event === 'migration_failed') this.#migrations.failed(id);
+    if ((event === 'migration_failed' && !this.#migrations.lastFault) || (event === 'alarm_failed' && !this.#jams))
       this.#scene.violated(new Violation(`${id} logged: ${message}`));
   }
 
   /** The operator then returns the member to the cluster's version. */
   isRefusal(id: NodeId, error: unknown): boolean {
-    const logs = this.#scene.members.flatMap(({ disk }) => [disk.written, ...disk.lost.values()]);
-    const version = Math.max(this.#version, ...logs.map((log) => log.configuration().commandVersion ?? 0));
-    const isAboutVersion = [error, (error as Error).cause].some((one) => one instanceof CommandVersionError);
-    if (!isAboutVersion || this.#operator.releaseOf(id).version >= version) return false;
+    const [version, release] = [this.#migrations.loggedVersion, this.#operator.releaseOf(id)];
+    const causes = [error, (error as Error).cause];
+    const isTooOld = release.version < version && causes.some((one) => one instanceof CommandVersionError);
+    const isWithdrawn =
+      release.fault === 'withdraws' && version > 0 && causes.some((one) => one instanceof InvalidArgumentError);
+    if (!isTooOld && !isWithdrawn) return false;
     this.#count('rollbacksRefused');
     this.#operator.install(id, { version, isHeld: true });
     return true;
   }
 
   /** Every member must be at the version that the committed log has at its applied index. */
-  stepped({ id, role, appliedIndex, stateMachineVersion }: NodeStatus): void {
+  stepped(status: NodeStatus): void {
+    const { id, role, appliedIndex, stateMachineVersion } = status;
     this.#recordSwitches();
     const { version } = this.#switches.findLast(({ index }) => index <= appliedIndex)!;
     const active = stateMachineVersion?.active ?? 0;
@@ -151,6 +174,9 @@ export class Versions {
     must(active === version || isAhead, () => `${id} runs version ${active} at index ${appliedIndex}, not ${version}`);
     if (role === 'leader' && stateMachineVersion?.isHeld === true && stateMachineVersion.waitingFor.length === 0)
       this.counts['switchesHeld'] = 1;
+    if (stateMachineVersion?.failingAlarms !== undefined) this.counts['alarmsWithheld'] = 1;
+    if (this.#migrations.isNewlyBlocked(status))
+      this.#count(this.#migrations.lastFault === 'disagrees' ? 'disagreementsBlocked' : 'withdrawnVersionsBlocked');
   }
 
   finishDeploy(): void {
@@ -160,30 +186,77 @@ export class Versions {
   /** Without faults, the cluster must reach the newest version, and fire every alarm. */
   async finish(): Promise<void> {
     const scene = this.#scene;
-    const timeoutMs = 40 * scene.profile.node.electionTimeoutMs.max;
+    const timeoutMs =
+      40 * scene.profile.node.electionTimeoutMs.max + (this.#migrations.lastFault ? SWITCH_RETRY_MS : 0);
     const isSwitched = (status = scene.leader?.status): boolean =>
       status !== undefined &&
       participants(scene.members, status).every((one) => one.status?.stateMachineVersion?.active === NEWEST);
     await this.#until(`the cluster does not switch to version ${NEWEST}`, timeoutMs, isSwitched);
-    const clocks = (): number[] => scene.members.map(({ id }) => this.#clocks.now(id));
-    await this.#awaitAlarms(Math.min(...clocks()));
+    // Two correct voters overrule a wrong clock, so it must not delay any alarm.
+    const overruled = (scene.leader?.voters.length ?? 0) > 2 ? this.#clocks.onlyWrongClock(scene.now) : undefined;
+    const time = Math.min(...scene.members.filter(({ id }) => id !== overruled).map(({ id }) => this.#clocks.now(id)));
+    if (overruled !== undefined) await this.#awaitCorrectTime();
+    await this.#repairAlarms(time);
+    await this.#awaitAlarms(time);
     const last = Math.max(0, ...this.#deadlines());
     this.#clocks.advanceTo(last);
     await this.#awaitAlarms(last);
+    await this.#until('the status still shows failing alarms', this.#alarmTimeoutMs, () => this.#failingAlarms === 0);
+  }
+
+  get #alarmTimeoutMs(): number {
+    // A repair does not end the backoff of an alarm, which is about as long as the alarm has been failing.
+    const backoffMs = this.#jams ? Math.min(ALARM_RETRY_MS, this.#scene.now) : 0;
+    return ALARM_MS + backoffMs + 10 * this.#scene.profile.node.electionTimeoutMs.max;
+  }
+
+  get #failingAlarms(): number {
+    return this.#scene.leader?.status?.stateMachineVersion?.failingAlarms ?? 0;
+  }
+
+  /** A wrong clock that has won a tie must lose once the leader can reach all voters. */
+  async #awaitCorrectTime(): Promise<void> {
+    const scene = this.#scene;
+    for (const deadline = scene.now + this.#alarmTimeoutMs; endsWithWrongTime(scene.invariants, this.#clocks);) {
+      must(scene.now < deadline, () => 'the log still follows the wrong clock after the faults ended');
+      await this.#write();
+    }
+  }
+
+  #write(): Promise<void> {
+    const scene = this.#scene;
+    if (scene.leader !== undefined) scene.writeThrough(scene.leader, this.#rng);
+    return scene.sleep(scene.profile.node.electionTimeoutMs.max);
+  }
+
+  /** The leader must report the alarms that are stuck at `time`. Clients then repair every box. */
+  async #repairAlarms(time: number): Promise<void> {
+    const boxes = KEYS.map((key) => this.#box(key));
+    const stuck = boxes.filter((box) => box.jam?.retryMs === 0 && (deadlineOf(box) ?? Infinity) <= time).length;
+    await this.#until(
+      `the status omits some of ${stuck} failing alarms`,
+      this.#alarmTimeoutMs,
+      () => this.#failingAlarms >= stuck,
+    );
+    if (stuck > 0) this.#count('alarmsRepaired');
+    while ((this.#toRepair = KEYS.find((key) => this.#box(key).jam !== undefined))) await this.#write();
   }
 
   async #awaitAlarms(time: number): Promise<void> {
-    const timeoutMs = ALARM_MS + 10 * this.#scene.profile.node.electionTimeoutMs.max;
     const overdue = (): number => this.#deadlines().filter((at) => at <= time).length;
     for (let count; (count = overdue()) > 0;)
-      await this.#until(`${count} overdue alarms do not fire`, timeoutMs, () => overdue() < count);
+      await this.#until(`${count} overdue alarms do not fire`, this.#alarmTimeoutMs, () => overdue() < count);
   }
 
-  /** The deadlines of the member that has applied the most. */
   #deadlines(): number[] {
+    return KEYS.flatMap((key) => this.#box(key).reminders.map(({ at }) => at));
+  }
+
+  /** Reads from the member that has applied the most. */
+  #box(key: Key): Box {
     const applied = this.#scene.members.map(({ status }) => status?.appliedIndex ?? 0);
     const { machine } = this.#scene.members[applied.indexOf(Math.max(...applied))]!;
-    return KEYS.flatMap((key) => (machine.query(['show', key]) as Box).reminders.map(({ at }) => at));
+    return machine.query(['show', key]) as Box;
   }
 
   async #until(failure: string, timeoutMs: number, condition: () => boolean): Promise<void> {
@@ -198,11 +271,16 @@ export class Versions {
 
   #drawCommand(tag: number): Command {
     const rng = this.#rng;
-    const drawn = rng.pick(['add', 'add', 'remind', 'remind', 'remind', 'remind', 'postpone', 'cancel'] as const);
+    if (this.#toRepair !== undefined) return ['repair', this.#toRepair, String(tag), 0, false];
+    const drawn =
+      this.#jams && !this.#isOver() && rng.chance(0.15)
+        ? rng.pick(['jam', 'repair', 'repair'] as const)
+        : rng.pick(['add', 'add', 'remind', 'remind', 'remind', 'remind', 'postpone', 'cancel'] as const);
     const name = SINCE[drawn] <= Math.max(this.#operator.launched, this.#version) ? drawn : 'add';
     this.#wanted = Math.max(this.#wanted, SINCE[name]);
     const maxDelayMs = name === 'remind' && rng.chance(0.05) ? 20_000 : this.#scene.profile.node.electionTimeoutMs.max;
-    return [name, rng.pick(KEYS), String(tag), Math.floor(rng.between(0, maxDelayMs)), rng.chance(0.5)];
+    const delayMs = name === 'jam' ? rng.pick([0, 0, 0, 4 * maxDelayMs]) : rng.between(0, maxDelayMs);
+    return [name, rng.pick(KEYS), String(tag), Math.floor(delayMs), rng.chance(0.5)];
   }
 
   async #stepClocks(): Promise<void> {
@@ -237,7 +315,7 @@ export class Versions {
       this.#scene.note(() => `** ${where}`);
       must(version > before && version <= this.#wanted, () => `${where}, although no release or command asked for it`);
       for (const id of membersOf(decodeConfiguration(entry.data)))
-        must(this.#highest.get(id)! >= version, () => `${where}, although ${id} has never run that version`);
+        must(this.#migrations.hasRun(id, version), () => `${where}, although ${id} has never run that version`);
       this.#switches.push({ index: entry.index, term: entry.term, version });
       this.#count(`switchesTo${version}`);
       if (version > before + 1) this.#count('versionsSkipped');
@@ -248,13 +326,23 @@ export class Versions {
 
   /** Checks the times and the alarms. Returns the commands with a `$switch` for each switch. */
   async #checkLog(applied: readonly AppliedCommand[]): Promise<AppliedCommand[]> {
-    this.#checkTimes(applied);
+    const calls = new Map(this.application.submitted.map(({ tag, operation }) => [tag, operation.call / 1e6 - 0.01]));
+    const called = applied.map((one) => ({ ...one, calledAt: calls.get(tagOf(one.command)) ?? 0 }));
+    checkTimes(this.#scene, this.#clocks, called, (situation) => this.#count(situation));
     const expected = new Map<string, number>();
     let firedBefore = 0;
     const onAlarm = ({ id }: Reminder, now: number): void => void expected.set(id, now);
-    const model = new Model(this.#scene.invariants.ledger, { maxLines: MAX_LINES, onAlarm });
-    await replay(model, applied, async ({ command }) => {
-      if (parse(command)[0] === '$alarm')
+    const model = new Model(this.#scene.invariants.ledger, {
+      maxLines: MAX_LINES,
+      onAlarm,
+      onSwitch: (entry, emptyIndex) => this.#migrations.checkSwitch(entry, emptyIndex),
+      onThrow: (index, kind) => {
+        must(kind !== 'repeated', () => `the alarm at ${index} repeats the effects of an alarm that threw`);
+        this.#count(kind === 'stuck' ? 'alarmsJammedInFlight' : 'alarmsMovedAndThrown');
+      },
+    });
+    await replay(model, applied, async ({ command }, result) => {
+      if (parse(command)[0] === '$alarm' && !(result instanceof Error))
         this.#count(expected.size > firedBefore ? 'alarmsFired' : 'alarmsWithoutEffect');
       firedBefore = expected.size;
     });
@@ -270,28 +358,6 @@ export class Versions {
     const isStale = (one: AppliedCommand): boolean => one.commandVersion > 1 && parse(one.command)[1] === undefined;
     const commands = applied.map((one) => (isStale(one) ? { ...one, result: { index: one.index } } : one));
     return [...commands, ...switches].toSorted((a, b) => a.index - b.index);
-  }
-
-  /** The last time entry before a command must be what its leader read after the call began and before the append. */
-  #checkTimes(applied: readonly AppliedCommand[]): void {
-    const { invariants, members } = this.#scene;
-    const calls = new Map(this.application.submitted.map(({ tag, operation }) => [tag, operation.call / 1e6 - 0.01]));
-    let [passed, logged, now] = [0, 0, 0];
-    for (const { index, term, command, commandVersion } of applied) {
-      while (passed < index) {
-        const time = timeOf(invariants.ledger.committed(++passed)!.entry);
-        if (time === undefined) continue;
-        logged = time;
-        if (time < now) this.#count(time < now - MAX_STEP_BACK_MS ? 'stepsBackFollowed' : 'stepsBackIgnored');
-        if (time > now || time < now - MAX_STEP_BACK_MS) now = time;
-      }
-      const leader = members.find(({ id }) => invariants.ledger.isLeader(term, id))!;
-      const [from, to] = [calls.get(tagOf(command)) ?? 0, invariants.appendTimes.of({ index, term })!];
-      must(
-        commandVersion === 0 ? logged === 0 : this.#clocks.hasRead(leader.id, logged, from, to),
-        () => `the command at ${index} has the time ${logged}, which was not the clock of ${leader.id} at its append`,
-      );
-    }
   }
 
   #count(name: (typeof situations)[number] | `switchesTo${number}`): void {

@@ -44,11 +44,26 @@ export class Operator {
     const rollOut = async (release: Release, targets: readonly NodeMember[]): Promise<void> => {
       for (const member of rng.shuffled(targets)) if (!isOver()) await this.#replace(member, release);
     };
+    const makesMistakes = rng.chance(0.5);
     for (await this.#wait(4); !isOver(); await this.#wait(3)) {
       const version = this.#clusterVersion();
       const next = { version: Math.min(NEWEST, version + (rng.chance(0.15) ? 2 : 1)), isHeld: rng.chance(0.35) };
       if (version > 0 && rng.chance(0.25)) await rollOut({ version: version - 1, isHeld: false }, [rng.pick(members)]);
       if (version === NEWEST) continue;
+      if (makesMistakes && rng.chance(0.6)) {
+        const good = { version: version + 1, isHeld: false };
+        const faulty: Release =
+          version === 0 && rng.chance(0.6)
+            ? { ...good, version: 2, fault: 'withdraws' }
+            : { ...good, fault: 'disagrees' };
+        const affected = rng.shuffled(members).slice(0, rng.pick([1, rng.whole(1, members.length)]));
+        await rollOut(faulty, affected);
+        await rollOut(
+          good,
+          members.filter((member) => !affected.includes(member)),
+        );
+        await this.#wait(12);
+      }
       if (!next.isHeld) this.launched = Math.max(this.launched, next.version);
       const isAborted = rng.chance(0.25);
       await rollOut(next, isAborted ? rng.some(members, 0.7) : members);
@@ -67,8 +82,8 @@ export class Operator {
     const { leader, members } = this.#scene;
     const unheld = this.#rng.pick(members.filter(({ id }) => leader!.voters.includes(id)));
     for (const member of members) {
-      const { version, isHeld } = this.releaseOf(member.id);
-      const isDone = version === NEWEST && !(isHeld && member === unheld);
+      const { version, isHeld, fault } = this.releaseOf(member.id);
+      const isDone = version === NEWEST && fault === undefined && !(isHeld && member === unheld);
       this.install(member.id, { version: NEWEST, isHeld: isDone ? isHeld : member !== unheld });
       if (isDone) continue;
       member.crash();
@@ -77,10 +92,10 @@ export class Operator {
   }
 
   async #replace(member: NodeMember, release: Release): Promise<void> {
-    const { version, isHeld } = this.releaseOf(member.id);
+    const { version, isHeld, fault } = this.releaseOf(member.id);
     this.install(member.id, release);
     // A member that is down gets the release when its fault ends.
-    if (!member.isUp || (version === release.version && isHeld === release.isHeld)) return;
+    if (!member.isUp || (version === release.version && isHeld === release.isHeld && fault === release.fault)) return;
     this.#scene.note(() => `-- deploy ${JSON.stringify(release)} on ${member.id}`);
     if (member.isRunning && this.#rng.chance(0.6)) member.stop();
     else member.crash();

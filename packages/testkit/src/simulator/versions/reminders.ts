@@ -8,7 +8,7 @@ import { placedCodec } from '../node/clients/tagged.js';
 export const NEWEST = 3;
 export const KEYS = ['a', 'b', 'c'] as const;
 /** The version that introduced each command. */
-export const SINCE = { add: 0, remind: 1, postpone: 2, cancel: 3 } as const;
+export const SINCE = { add: 0, remind: 1, jam: 1, repair: 1, postpone: 2, cancel: 3 } as const;
 
 export type Key = (typeof KEYS)[number];
 export type Command = readonly [name: keyof typeof SINCE, key: Key, id: string, delayMs: number, deletes: boolean];
@@ -25,19 +25,28 @@ export interface Box {
   journal: string[];
   /** The earliest comes first. */
   reminders: Reminder[];
+  /** While this is set, the alarm charges a fee and throws. Unless `retryMs` is 0, it first moves the deadline. */
+  jam?: { readonly retryMs: number };
 }
 
 export interface Release {
   readonly version: number;
   /** Whether it has `automatic: false`. */
   readonly isHeld: boolean;
+  /** Whether its last migration gives another result on each member, or it is a version 2 that has withdrawn version 1. */
+  readonly fault?: 'disagrees' | 'withdraws';
 }
+
+export const hasVersion = (release: Release, version: number): boolean =>
+  version <= release.version && !(release.fault === 'withdraws' && version === 1);
 
 export interface RuleOptions {
   /** Older lines are dropped, which keeps snapshots small. */
   readonly maxLines: number;
-  /** Also called when a member replays its log. */
+  /** Also called when a member replays its log, but not when a leader tries the alarm on a copy. */
   readonly onAlarm?: ((reminder: Reminder, now: number) => void) | undefined;
+  /** Returns text to add to the line that a migration writes. */
+  readonly onMigrate?: (version: number) => string;
 }
 
 export const emptyBox = (): Box => ({ journal: [], reminders: [] });
@@ -61,7 +70,7 @@ export class Rules {
   }
 
   migrate(box: Box): Box {
-    this.#write(box, `migration ${this.#version}`, 0);
+    this.#write(box, `migration ${this.#version}${this.#options.onMigrate?.(this.#version) ?? ''}`, 0);
     return box;
   }
 
@@ -80,8 +89,23 @@ export class Rules {
     return this.#write(box, id, now);
   }
 
+  jam(box: Box, now: number, id: string, retryMs: number): string[] {
+    box.jam = { retryMs };
+    return this.#write(box, id, now);
+  }
+
+  repair(box: Box, now: number, id: string): string[] {
+    delete box.jam;
+    return this.#write(box, id, now);
+  }
+
   /** Fires the first reminder without looking at the time, and any others that are due. Returns whether to delete the box. */
   fire(box: Box, now: number): boolean {
+    if (box.jam !== undefined) {
+      this.#write(box, 'fee', now);
+      if (box.jam.retryMs > 0) for (const one of box.reminders) one.at = Math.max(one.at, now + box.jam.retryMs);
+      throw new Error('the box is jammed');
+    }
     let reminder: Reminder;
     do {
       reminder = box.reminders.shift() ?? { id: 'nothing', at: Infinity, deletes: false };
@@ -102,15 +126,21 @@ export class Rules {
  * log index to each result that is not a rejection.
  */
 export function createRelease(release: Release, options: RuleOptions): StateMachine<unknown> {
-  const machine = define(release, options)();
-  const apply = (entries: readonly Applied<unknown>[]): unknown[] =>
-    (machine.apply(entries) as unknown[]).map((result, position) =>
+  let isApplying = false;
+  const onAlarm: RuleOptions['onAlarm'] = (reminder, now) => isApplying && options.onAlarm?.(reminder, now);
+  const machine = define(release, { ...options, onAlarm })();
+  const apply = (entries: readonly Applied<unknown>[]): unknown[] => {
+    isApplying = true;
+    const results = machine.apply(entries) as unknown[];
+    isApplying = false;
+    return results.map((result, position) =>
       result instanceof CommandRejectedError ? result : { index: entries[position]!.index, result },
     );
+  };
   return { ...machine, apply, resultCodec: placedCodec(machine.resultCodec!) };
 }
 
-function define({ version, isHeld }: Release, options: RuleOptions): () => StateMachine<unknown> {
+function define({ version, isHeld, fault }: Release, options: RuleOptions): () => StateMachine<unknown> {
   const rulesOf = (own: number): Rules => new Rules(own, options);
   const [r0, r1, r2, r3] = [rulesOf(0), rulesOf(1), rulesOf(2), rulesOf(3)];
   const hold = (own: number): { automatic?: false } => (isHeld && own === version ? { automatic: false } : {});
@@ -129,6 +159,12 @@ function define({ version, isHeld }: Release, options: RuleOptions): () => State
       add({ boxes }, key: string, id: string) {
         return r1.add(boxes[key as Key], this.now, id);
       },
+      jam({ boxes }, key: string, id: string, delayMs: number) {
+        return r1.jam(boxes[key as Key], this.now, id, delayMs);
+      },
+      repair({ boxes }, key: string, id: string) {
+        return r1.repair(boxes[key as Key], this.now, id);
+      },
       remind({ boxes }, key: string, id: string, delayMs: number, deletes: boolean) {
         return r1.remind(boxes[key as Key], this.now, id, delayMs, deletes);
       },
@@ -143,13 +179,20 @@ function define({ version, isHeld }: Release, options: RuleOptions): () => State
   });
   const v2 = defineObjects({
     version: 2,
-    previous: v1,
+    previous: fault === 'withdraws' ? (v0 as never) : v1,
     ...hold(2),
     initial: emptyBox(),
-    split: ({ boxes }) => KEYS.map((key) => [key, r2.migrate(boxes[key])] as const),
+    split: (old: { boxes: Record<Key, Box> } | Record<Key, Box>) =>
+      KEYS.map((key) => [key, r2.migrate('boxes' in old ? old.boxes[key] : r1.migrate(old[key]))] as const),
     commands: {
       add(box, id: string) {
         return r2.add(box, this.now, id);
+      },
+      jam(box, id: string, delayMs: number) {
+        return r2.jam(box, this.now, id, delayMs);
+      },
+      repair(box, id: string) {
+        return r2.repair(box, this.now, id);
       },
       remind(box, id: string, delayMs: number, deletes: boolean) {
         return r2.remind(box, this.now, id, delayMs, deletes);
@@ -175,6 +218,12 @@ function define({ version, isHeld }: Release, options: RuleOptions): () => State
     commands: {
       add({ box }, id: string) {
         return r3.add(box, this.now, id);
+      },
+      jam({ box }, id: string, delayMs: number) {
+        return r3.jam(box, this.now, id, delayMs);
+      },
+      repair({ box }, id: string) {
+        return r3.repair(box, this.now, id);
       },
       remind({ box }, id: string, delayMs: number, deletes: boolean) {
         return r3.remind(box, this.now, id, delayMs, deletes);
