@@ -14,11 +14,11 @@ export const apis = ['joinCluster', 'startNode'] as const;
 export type Api = (typeof apis)[number];
 
 export const ids = ['1', '2', '3'] as const;
-type Id = (typeof ids)[number];
+export type Id = (typeof ids)[number];
 
 /** A release of an application in `ledger-machine.mjs`. */
 export interface AppRelease {
-  readonly application: 'ledger' | 'accounts';
+  readonly application: 'ledger' | 'accounts' | 'objectsWithFees' | 'stateWithFees';
   readonly version: number;
   /** When the migration of `accounts` throws. Default: never. */
   readonly fault?: 'always' | 'after the switch';
@@ -47,6 +47,7 @@ type Process = Child<{
   start: () => void;
   pay: (payment: { account: string; id: string }) => number;
   payments: (account: string) => Payment[];
+  alarmThrows: () => number;
   status: () => NodeStatus;
   lead: () => void;
   check: () => CheckResult;
@@ -182,7 +183,7 @@ export class LedgerCluster {
    * Stops the writes and waits for all alarms. Checks that each acknowledged payment exists once, with the version that
    * acknowledged it, and that the members agree. `restored` are the payments that a backup must have had.
    */
-  async verify(restored: Receipts = new Map()): Promise<void> {
+  async verify(restored: Receipts = new Map(), { alarmsMayFail = false } = {}): Promise<void> {
     await this.stopWrites();
     const isUnsettled = ([, { settleAt = 0, settledAt = 0 }]: [string, Payment]): boolean => settledAt < settleAt;
     await poll(async () => assert.deepEqual((await this.payments('1')).filter(isUnsettled), []));
@@ -195,7 +196,9 @@ export class LedgerCluster {
 
     for (const id of ['2', '3'] as const) assert.deepEqual(await this.payments(id), payments);
     assert.include(await this.member('1').call('check'), { ok: true });
-    const errors = this.log.filter(({ event }) => event === 'replicas_differ' || event === 'alarm_failed');
+    const errors = this.log.filter(
+      ({ event }) => event === 'replicas_differ' || (event === 'alarm_failed' && !alarmsMayFail),
+    );
     assert.deepEqual(errors, []);
   }
 

@@ -1,4 +1,4 @@
-// The releases of two applications. Every release accepts `['pay', account, id]` and `['payments', account]`. A payment
+// The releases of several applications. Every release accepts `['pay', account, id]` and `['payments', account]`. A payment
 // records the version that applied it, and `pay` returns that version.
 
 const settleAfterMs = 200;
@@ -108,5 +108,62 @@ export function accounts({ defineObjects }, version, isFaulty) {
       },
     },
     queries: { payments: (account) => account.payments },
+  });
+}
+
+/** How often an alarm has thrown in this process, including on a copy of the state. */
+export let alarmThrows = 0;
+
+function payWithFees(account, id, now) {
+  account.payments.push({ id, version: 1, settleAt: now + settleAfterMs });
+  account.isOverdrawn = id === 'overdraft';
+  return 1;
+}
+
+/** After the payment `overdraft`, this charges a fee and throws, until the account gets another payment. */
+function settleOrThrow(account, now) {
+  if (!account.isOverdrawn || nextSettlement(account) > now) return settle(account, now);
+  account.payments.push({ id: `fee-${account.payments.length}`, version: 1, settleAt: now });
+  alarmThrows++;
+  throw new Error('the account is overdrawn');
+}
+
+/** Version 1 of a single state whose alarm can throw. */
+export function stateWithFees({ defineStateMachine }) {
+  return defineStateMachine({
+    version: 1,
+    initial: {},
+    commands: {
+      pay(state, account, id) {
+        return payWithFees((state[account] ??= newAccount()), id, this.now);
+      },
+    },
+    queries: { payments: (state, account) => state[account]?.payments ?? [] },
+    alarm: {
+      at: (state) => Math.min(...Object.values(state).map(nextSettlement)),
+      run(state) {
+        for (const account of Object.values(state)) settleOrThrow(account, this.now);
+      },
+    },
+  });
+}
+
+/** The same with an object per account. */
+export function objectsWithFees({ defineObjects }) {
+  return defineObjects({
+    version: 1,
+    initial: newAccount(),
+    commands: {
+      pay(account, id) {
+        return payWithFees(account, id, this.now);
+      },
+    },
+    queries: { payments: (account) => account.payments },
+    alarm: {
+      at: nextSettlement,
+      run(account) {
+        settleOrThrow(account, this.now);
+      },
+    },
   });
 }
