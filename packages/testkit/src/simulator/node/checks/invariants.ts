@@ -200,6 +200,9 @@ export class Invariants {
     const seen = this.#seen.get(id);
     if (seen?.role === 'leader' && status.commitIndex > this.ledger.committedIndex)
       this.#checkCommit(id, seen, status, seen.term, this.#disk(id));
+    // Its last snapshot can cover entries that no other node has applied.
+    if (seen?.role === 'leader' && status.appliedIndex > this.#outcomeIndex)
+      this.#checkApplied(id, seen, status, this.#disk(id));
   }
 
   #disk(id: NodeId): NodeDisk {
