@@ -19,7 +19,7 @@ function renew(account: Account): void {
 }
 
 /** The calls have a key, which a single state ignores. */
-async function start(define: unknown, padding = 0, run = renew, ids?: string[]): Promise<void> {
+async function start(define: unknown, padding = 0, run = renew, ids?: string[]) {
   const release = (define as (definition: object) => () => object)({
     version: 1,
     initial: { charges: 0, email: null, padding: Array.from({ length: padding }, () => 0) },
@@ -27,6 +27,7 @@ async function start(define: unknown, padding = 0, run = renew, ids?: string[]):
       open(this: CommandContext, account: Account) {
         account.renewAt = this.now + 50;
       },
+      clear: (account: Account) => void (account.email = null),
       repair: (account: Account) => void (account.email = 'A'),
     },
     queries: { charges: (account: Account) => account.charges },
@@ -34,6 +35,7 @@ async function start(define: unknown, padding = 0, run = renew, ids?: string[]):
   });
   t = await startTickets(release, ids);
   await t.propose('1', 'open', 'a');
+  return release;
 }
 
 describe('an alarm that throws', () => {
@@ -62,6 +64,23 @@ describe('an alarm that throws', () => {
       expect(await t.readAll('charges', 'a')).toEqual(thrice(1));
     },
   );
+
+  test('is not tried by a new leader before that has applied its log', async () => {
+    const release = await start(defineObjects, 0, renew, ['1']);
+    await t.propose('1', 'repair', 'a');
+    await t.run(t.node('1').snapshot());
+    await t.restart('1', release, { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 });
+    await t.propose('1', 'clear', 'a');
+    await t.run(t.node('1').stop());
+    await t.clock.advance(1000);
+    const { storage } = t.cluster.member('1');
+    const entries = storage.entries.bind(storage);
+    storage.entries = (...range) =>
+      new Promise((resolve) => void t.clock.setTimer(t.clock.now() + 50, () => resolve(entries(...range))));
+    await t.restart('1', release);
+    await t.clock.advance(1000);
+    expect([await t.read('1', 'charges', 'a'), failing()]).toEqual([0, 1]);
+  });
 
   test('after it has moved its deadline runs once per deadline', async () => {
     await start(defineObjects, 0, (account) => {

@@ -165,3 +165,29 @@ test('the comparison does not count toward maxPending', async () => {
   await t.deploy(v3);
   expect(t.versions()).toEqual(thrice(3));
 });
+
+test('a new cluster does not switch to a version that a member skips', async () => {
+  t = await startTickets(v0, undefined, { priority: 0 });
+  await t.restart('1', v1, { priority: 2 });
+  for (const id of ['2', '3']) await t.restart(id, v1With({ version: 2 }));
+  await t.clock.advance(5000);
+  expect([t.versions(), errorOfLeader()]).toEqual([thrice(0), expect.stringContaining('skips version 1')]);
+});
+
+test('a comparison does not wait for a member that is removed before it gets the marker', async () => {
+  await start(v0);
+  await t.deploy(v1With({ automatic: false }));
+  const [leader, removed] = [t.leader(), t.leader() === '1' ? '2' : '1'];
+  const transport = t.cluster.transport(leader);
+  const send = transport.send.bind(transport);
+  transport.send = (group, messages) =>
+    send(
+      group,
+      messages.filter(({ to, type }) => to !== removed || type !== 'appendEntries'),
+    );
+  watch(t.node(leader).propose(['now']));
+  await t.clock.advance(100);
+  await t.run(t.node(leader).changeMembership({ remove: [removed] }));
+  await t.clock.advance(500);
+  expect(t.node(leader).status().stateMachineVersion?.active).toBe(1);
+});

@@ -263,6 +263,8 @@ export class Driver<Command, Result, Query, Answer> {
 
   /** The time that this node would give a command, or undefined while it does not know. */
   logTime(): number | undefined {
+    // Alarms wait for this. A new leader would otherwise try an alarm on an outdated state, and repeat one that throws.
+    if (!this.raft.hasCaughtUpWithLeader) return undefined;
     const { clock } = this.#host.options;
     return this.#majorityClock?.read(clock.now(), wallTimeOf(clock));
   }

@@ -29,7 +29,7 @@ export interface SwitcherHost {
 interface Preparation {
   /** The version to switch to. */
   readonly version: number;
-  /** The members whose results have been compared. */
+  /** The members whose results are being compared, or have been. */
   compared: readonly NodeId[];
   readonly ended: AbortController;
   /** The backlog at the start of the last rehearsal that calls did not wait for. */
@@ -74,7 +74,9 @@ export class Switcher {
   step(now: number): void {
     const { raft, versions } = this.#host;
     const version = versions.fromCommandVersion(raft.switchVersion ?? 0);
-    if (this.#preparation?.version !== version) {
+    // A removed member may keep responding, but never gets the marker.
+    const hasLostMember = this.#preparation?.compared.some((id) => !raft.memberVersions?.has(id));
+    if (this.#preparation?.version !== version || hasLostMember) {
       this.#preparation?.ended.abort();
       // A member with a version that this release skips has to be upgraded further.
       this.#preparation = versions.known.includes(version) ? preparationFor(version) : undefined;
@@ -145,12 +147,13 @@ export class Switcher {
     preparation.beginsAt = undefined;
     // Members with the same version can have different code, as while a fixed migration is being deployed.
     const ids = [...raft.memberVersions!.keys()];
-    if (versions.isUsed() && ids.length > 1 && ids.some((id) => !preparation.compared.includes(id))) {
-      const comparison = this.#host.compare(ids, preparation.version, preparation.ended.signal);
-      return this.#run(
-        preparation,
-        comparison.then(() => (preparation.compared = ids)),
-      );
+    // Without a state to migrate, the only risk is another release that skips this version.
+    const maySkip = [...raft.memberVersions!.values()]
+      .map((each) => versions.fromCommandVersion(each ?? 0))
+      .some((latest) => latest > preparation.version && latest !== latestOf(versions));
+    if ((versions.isUsed() || maySkip) && ids.length > 1 && ids.some((id) => !preparation.compared.includes(id))) {
+      preparation.compared = ids;
+      return this.#run(preparation, this.#host.compare(ids, preparation.version, preparation.ended.signal));
     }
     const backlogMs = versions.backlogMs();
     // The first call after the restart of a single node must see the new version.
