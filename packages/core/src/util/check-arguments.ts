@@ -79,12 +79,16 @@ function describeType(value: unknown): string {
   return `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`;
 }
 
+/** UTF-8 cannot represent a lone surrogate, so an identifier with one would change on the wire and on disk. */
+export const hasLoneSurrogate = (text: string): boolean => /\p{Surrogate}/u.test(text);
+
 /** Long enough for any host name. */
 export const maxZoneLength = 255;
 
 /** Returns the reason why this text cannot be the name of a zone, or undefined if it can. */
 export function validateZone(zone: string): string | undefined {
   if (zone.length > maxZoneLength) return `must be at most ${maxZoneLength} characters, got ${zone.length}`;
+  if (hasLoneSurrogate(zone)) return 'must not contain a lone surrogate';
   // Otherwise, a line ending that was read from a file would make one zone count as two.
   if (escapeControls(zone.trim()) === zone) return undefined;
   return `must not have control characters or surrounding spaces, got "${escapeControls(zone)}"`;

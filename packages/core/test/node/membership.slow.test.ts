@@ -259,6 +259,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
       [{ add: ['4'], remove: ['4'] }, 'node 4 is listed more than once'],
       [{ addresses: { '9': 'x' } }, 'cannot set the address of node 9'],
       [{ add: 'four' as never }, 'add must be a list of node ids'],
+      [{ add: ['\ud83d'] }, 'add must not contain a lone surrogate'],
       [{ addresses: ['x'] as never }, 'addresses must be an object that maps node ids to addresses'],
       [{ add: ['x'.repeat(65)] }, 'must be 1-64 characters'],
     ];

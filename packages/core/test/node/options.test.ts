@@ -33,6 +33,7 @@ describe('rejects invalid options with an error that names the option', () => {
     [{ id: '' }, 'id must have 1 to 64 characters, not 0'],
     [{ id: long }, 'id must have 1 to 64 characters, not 65'],
     [{ id: 1 as never }, 'id must be a string, not number'],
+    [{ groupId: 'room \ud83d' }, 'groupId must not contain a lone surrogate'],
     [{ clusterId: '' }, 'clusterId must have 1 to 64 characters, not 0'],
     [{ groupId: long }, 'groupId must have 1 to 64 characters, not 65'],
     [

@@ -1,4 +1,4 @@
-import { checkFlag, checkInteger, checkObject, fromDecimal } from '../../util/check-arguments.js';
+import { checkFlag, checkInteger, checkObject, fromDecimal, hasLoneSurrogate } from '../../util/check-arguments.js';
 import { callOptionNames, checkCallOptions, checkOptions } from '../../util/check-options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
@@ -42,6 +42,7 @@ export function validateChange(change: MembershipChange): string | undefined {
   for (const key of ['add', 'remove', 'learners'] as const) {
     const ids: unknown = change[key] ?? [];
     if (!Array.isArray(ids) || !ids.every((id) => typeof id === 'string')) return `${key} must be a list of node ids`;
+    if (ids.some(hasLoneSurrogate)) return `${key} must not contain a lone surrogate`;
   }
   const addresses: unknown = change.addresses ?? {};
   const isRecord = typeof addresses === 'object' && addresses !== null && !Array.isArray(addresses);

@@ -1,5 +1,12 @@
 import { guardLogger } from '../../util/callbacks.js';
-import { checkFlag, checkObject, checkOptional, checkType, wrongType } from '../../util/check-arguments.js';
+import {
+  checkFlag,
+  checkObject,
+  checkOptional,
+  checkType,
+  hasLoneSurrogate,
+  wrongType,
+} from '../../util/check-arguments.js';
 import { systemClock } from '../../clock.js';
 import type { Clock, Random } from '../../clock.js';
 import type { RaftOptions } from '../../consensus/options.js';
@@ -192,6 +199,7 @@ function name(option: string, value: string): string {
   if (value.length < 1 || value.length > 64) {
     throw new InvalidArgumentError(`${option} must have 1 to 64 characters, not ${value.length}`);
   }
+  if (hasLoneSurrogate(value)) throw new InvalidArgumentError(`${option} must not contain a lone surrogate`);
   return value;
 }
 
