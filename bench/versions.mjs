@@ -216,7 +216,8 @@ async function alarms(values, directory) {
     failures: failuresOf({
       'pending alarms appended an entry': pending.entries > 0,
       'the deadline passed before all alarms were set': isLate,
-      'an alarm did not run exactly once': ran.some(({ runs }) => runs !== values.objects),
+      // The leader also tries each alarm on a copy.
+      'an alarm did not run exactly once': sum(ran.map(({ runs }) => runs)) !== (ran.length + 1) * values.objects,
       'there was an election while the alarms ran': due.elections > 0,
       'a write failed while the alarms ran': failed > 0,
     }),
