@@ -78,6 +78,16 @@ describe.each([YEAR_MS, -YEAR_MS])('a clock that is wrong by %i ms is overruled'
     expect(await errorVia(t.leader())).toBe(0);
   });
 
+  test('if it jumps while its member is the only voter, and another is then promoted', async () => {
+    t = await startTickets(v2, ['1', '2']);
+    await errorVia('1');
+    const [leader, other] = [t.leader(), followers()[0]!];
+    await t.run(t.node(leader).changeMembership({ learners: [other] }));
+    t.skews[leader] = errorMs;
+    await t.run(t.node(leader).changeMembership({ add: [other] }));
+    expect(await errorVia(leader)).toBe(0);
+  });
+
   test('if it is the only follower', async () => {
     t = await startTickets(v2, ['1', '2']);
     await t.clock.advance(3000);

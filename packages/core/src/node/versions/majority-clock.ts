@@ -61,7 +61,8 @@ export class MajorityClock {
     // An entry that has been applied since the last step tells the time of that step, unless it was replayed.
     if (loggedTime() !== this.#loggedTime)
       this.#trusted = loggedTime() === 0 ? undefined : loggedTime() - (this.#readAt ?? now);
-    if (isConfirmed) this.#trusted = own;
+    // A sole voter agrees with itself whatever its clock shows.
+    if (isConfirmed && agreeing > 1) this.#trusted = own;
     this.#loggedTime = loggedTime();
     this.#readAt = now;
     this.#isKnown = isConfirmed;
