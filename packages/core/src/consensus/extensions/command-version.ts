@@ -99,7 +99,14 @@ export function switchVersionOf(state: Leader): number | undefined {
 export const holdsForSwitch = (state: Leader): boolean =>
   !state.leader.isSwitchPostponed && switchVersionOf(state) !== undefined;
 
-/** Reads wait too, so that the first call to a new or restarted node does not see a version that is about to end. */
+/** Whether the version in use needs time entries (`log-time.ts`). */
+export const logsTime = ({ configuration, options: { versionedFrom } }: RaftState): boolean =>
+  versionedFrom !== undefined && supportsVersion(configuration.commandVersion ?? 0, versionedFrom);
+
+/** Whether commands have to wait until the host has compared its clock with those of the other voters. */
+export const awaitsTime = (state: RaftState): boolean => state.logTime === undefined && logsTime(state);
+
+/** Reads wait for a switch too, so that the first call to a new or restarted node does not see a version that is about to end. */
 export function holdsReads(state: Leader): boolean {
   if (state.options.versionedFrom === undefined) return false;
   return state.log.commitIndex < state.leader.switchIndex || holdsForSwitch(state) || isChoosingCommandVersion(state);

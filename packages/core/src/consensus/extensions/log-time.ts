@@ -2,7 +2,7 @@ import { EntryType } from '../../types.js';
 import type { Entry } from '../../types.js';
 import { appendEntry, validateProposal } from '../leader.js';
 import type { RaftState } from '../state.js';
-import { supportsVersion } from './version-pairs.js';
+import { logsTime } from './command-version.js';
 
 // The commands of a definition with a `version` can read the time, which has to be the same on every replica. The leader
 // therefore writes its wall clock into the log before the commands that it applies to. The host passes that clock in with
@@ -12,12 +12,6 @@ import { supportsVersion } from './version-pairs.js';
 // release stores and replicates such an entry, and skips it when applying.
 
 const TIME_BYTES = 8;
-
-const logsTime = ({ configuration, options: { versionedFrom } }: RaftState): boolean =>
-  versionedFrom !== undefined && supportsVersion(configuration.commandVersion ?? 0, versionedFrom);
-
-/** Whether commands have to wait until the host has compared its clock with those of the other voters. */
-export const awaitsTime = (state: RaftState): boolean => state.logTime === undefined && logsTime(state);
 
 /** Call this before appending a run of commands. It appends nothing if the log already has the current millisecond. */
 export function appendTime(state: RaftState): void {

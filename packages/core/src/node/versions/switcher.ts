@@ -6,7 +6,7 @@ import type { StateMachineVersion } from '../api.js';
 import { latestOf } from '../machine/versions.js';
 import type { Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
-import { NotReadyError } from './comparison.js';
+import { NotReadyError } from '../admin/migration-comparison.js';
 import { isHeld, rehearseFirst, reportFailure } from './first-rehearsal.js';
 
 /** Calls wait for a rehearsal only if it is expected to end within this time. */
