@@ -22,6 +22,21 @@ export type {
   ObjectQueries,
   ObjectsDefinition,
 } from './functions/keyed/types.js';
+export { defineTables } from './functions/tables/define-tables.js';
+export { table } from './functions/tables/table.js';
+export type {
+  Database,
+  IndexValue,
+  ListOptions,
+  Page,
+  ReadonlyDatabase,
+  Table,
+  TableReader,
+  Tables,
+  TablesDefinition,
+  TablesState,
+  TableWriter,
+} from './functions/tables/types.js';
 export { structuredCodec } from './serializer/structured-codec.js';
 export { startNode } from './functions/start-node.js';
 export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';

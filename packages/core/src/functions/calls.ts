@@ -55,6 +55,8 @@ interface CallTarget<Commands> {
   readonly commands: object;
   readonly queries: object;
   readonly commandVersions: CommandVersions<FunctionCall<Commands>> | undefined;
+  /** Whether a call may end in undefined arguments, which JSON cannot hold. They are left out. */
+  readonly trimsArguments?: boolean;
   /** Rejects a call before it is encoded. */
   checkCall(kind: CallKind, name: string, args: readonly unknown[]): void;
   execute(name: string, args: readonly unknown[], index: LogIndex): unknown;
@@ -66,7 +68,7 @@ export function dispatchCalls<Commands, Queries>(
   format: Format,
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
-  const { commands, queries, commandVersions } = calls;
+  const { commands, queries, commandVersions, trimsArguments = false } = calls;
   return {
     ...(commandVersions !== undefined && { commandVersions }),
     codec: {
@@ -75,6 +77,7 @@ export function dispatchCalls<Commands, Queries>(
         checkName(commands, name);
         definitionCalls.count++;
         calls.checkCall('commands', String(name), args);
+        if (trimsArguments) trim(args);
         return format.encode([name, ...args], `the command ${String(name)}`);
       },
       decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
@@ -98,6 +101,7 @@ export function dispatchCalls<Commands, Queries>(
         const [name, ...args] = asCall(query);
         checkName(queries, name);
         calls.checkCall('queries', String(name), args);
+        if (trimsArguments) trim(args);
         return format.encode([name, ...args], `the query ${String(name)}`);
       },
       decode: (bytes) => format.decode(bytes),
@@ -147,6 +151,10 @@ function asCall(call: unknown): readonly unknown[] {
   throw new InvalidArgumentError(
     `a command or query must be an array of the form ['name', ...arguments], not ${typeof call}`,
   );
+}
+
+function trim(args: unknown[]): void {
+  while (args.length > 0 && args.at(-1) === undefined) args.pop();
 }
 
 function checkName(functions: object, name: unknown): void {

@@ -52,8 +52,10 @@ export function checkSync(prefix: string, functions: Readonly<Record<string, obj
   );
 }
 
-export function checkReservedNames({ commands, queries }: AnyDefinition): void {
-  const reserved = Object.keys({ ...commands, ...queries }).find((name) => name.startsWith('$'));
+export function checkReservedNames({ commands, queries }: AnyDefinition, allowed: readonly string[] = []): void {
+  const reserved = Object.keys({ ...commands, ...queries }).find(
+    (name) => name.startsWith('$') && !allowed.includes(name),
+  );
   if (reserved !== undefined)
     throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
 }

@@ -2,7 +2,9 @@ import type { Pause } from '../node/commands/pause.js';
 import type { Changes, Scope } from '../node/machine/changes.js';
 import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
 import type { MachineHosts } from '../node/machine/hosts.js';
+import type { CallKind } from './calls.js';
 import type { Format } from './format.js';
+import type { Schema } from './tables/schema.js';
 import type { StateFunctions, StateMachineDefinition } from './types.js';
 
 /** The argument of `defineStateMachine` or `defineObjects`, without its types. */
@@ -14,7 +16,7 @@ export interface AnyDefinition extends StateMachineDefinition<
   readonly version?: number | undefined;
   readonly previous?: object | undefined;
   readonly migrate?: ((old: unknown) => unknown) | undefined;
-  readonly split?: ((old: unknown) => unknown) | undefined;
+  readonly split?: ((old: unknown, key?: string) => unknown) | undefined;
   readonly automatic?: boolean | undefined;
   readonly alarm?: { at(state: unknown): unknown; run(state: unknown): unknown } | undefined;
 }
@@ -27,6 +29,10 @@ export interface Model {
   readonly initial: Uint8Array;
   /** Whether there is one state per key. Otherwise, the only state has the key ''. */
   readonly isKeyed: boolean;
+  /** Present for `defineTables`, whose keys are the ids of its rows. */
+  readonly schema?: Schema;
+  /** Whether those tables silently lack an alarm that the previous version has. */
+  readonly omitsAlarm?: boolean;
   /** These include the built-in calls. A store may implement one itself. */
   readonly commands: StateFunctions<unknown>;
   readonly queries: StateFunctions<unknown>;
@@ -42,6 +48,8 @@ export interface StoreOwner {
   readonly changes: Changes;
   /** Commands have a `this` only if the definition has a `version`. */
   readonly time?: { readonly now: number } | undefined;
+  /** Tables call this before each write, because a command's arguments do not show which rows it changes. */
+  readonly willChange?: (key: string) => void;
 }
 
 export interface Item {
@@ -61,6 +69,9 @@ export interface Store {
   limitedSnapshot(limit: PauseLimit): AsyncIterable<Uint8Array>;
   readonly valueDigest: ValueSource | undefined;
   readonly pause: () => Pause | undefined;
+  /** Only for tables. See `IndexWaits`. */
+  readonly isBuilding?: () => boolean;
+  readonly waitOf?: (kind: CallKind, name: string, args: readonly unknown[]) => Promise<void> | undefined;
 
   // For versions. The caller must not change the states that it gets.
   get(key: string): Item | undefined;
@@ -73,8 +84,9 @@ export interface Store {
   /**
    * Replaces the state with `convert(state, key)` of each item, in key order. The store takes a copy, which proves that the
    * result can be stored, and separates it from `initial` and other constants. It may do either as late as the first use.
+   * Tables get items that convert themselves.
    */
-  adopt(items: readonly Item[], migration: Migration): void;
+  adopt(items: readonly Item[], migration: Migration & { readonly before: Model; readonly from: Store }): void;
 }
 
 export interface Migration {

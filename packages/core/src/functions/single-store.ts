@@ -6,7 +6,7 @@ import type { Slices } from '../serializer/slices.js';
 import { digestOf, runCommand, runQuery } from './calls.js';
 import { missingFields } from './definition.js';
 import { copyInSlices, copyLoosely } from './format.js';
-import { isObjectsSnapshot } from './keyed/snapshot.js';
+import { keyedApiOf } from './keyed/snapshot.js';
 import type { Model, Store, StoreOwner } from './model.js';
 import { StateReaders } from './state-readers.js';
 import { hashValues, valueSource } from './value-digest.js';
@@ -69,9 +69,10 @@ export function openSingleStore(model: Model, { hosts, time }: StoreOwner): Stor
       const parts: Uint8Array[] = [];
       for await (const chunk of chunks) parts.push(chunk);
       const bytes = joined(parts);
-      if (isObjectsSnapshot(bytes))
+      const api = keyedApiOf(bytes);
+      if (api !== undefined)
         throw new InvalidArgumentError(
-          'cannot restore the snapshot: it was written by defineObjects, but this node uses defineStateMachine',
+          `cannot restore the snapshot: it was written by ${api}, but this node uses defineStateMachine`,
         );
       state = format.decode(bytes);
       snapshotBytes = bytes.length;

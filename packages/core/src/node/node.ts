@@ -448,12 +448,12 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     checkType('listener', listener, 'function');
     if (this.#state === 'stopped') throw this.#stoppedError(false);
     const { clock, logger } = this.#options;
-    const subscription = new Subscription<Answer>({
+    const subscription: Subscription<Answer> = new Subscription<Answer>({
       clock,
       logger,
       listener: bindContext(listener),
       barrier: (signal) => this.barrier({ signal }),
-      query: () => this.#driver!.query(query),
+      query: () => this.#subscriptions.run(query, subscription, () => this.#driver!.query(query)),
     });
     const unsubscribe = this.#subscriptions.add(query, subscription);
     if (this.#state === 'running') subscription.start();

@@ -60,6 +60,7 @@ const alwaysPrinted = new Set<unknown>([
   'clock_skew',
   'command_missing',
   'field_missing',
+  'index_failed',
   'migration_failed',
   'replicas_differ',
   'state_machine_unprotected',

@@ -147,7 +147,7 @@ describe('a snapshot of objects', () => {
       if (random() < 0.3) return expect(table.delete(key)).toBe(model.delete(key));
       const row = table.getForUpdate(key);
       if (row) row.state.n++;
-      else table.add(key, { n: 1 });
+      else table.put(key, { n: 1 });
       model.set(key, (model.get(key) ?? 0) + 1);
     };
     for (let i = 0; i < 2000; i++) write();

@@ -87,7 +87,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#app = app;
     const traits = traitsOf(app);
     const versions = commandVersionsOf(traits.versions, given);
-    const { commandNames: names, limitedDigest, pause, scopeOf, valueDigest } = traits;
+    const { commandNames: names, indexWaits, limitedDigest, pause, scopeOf, valueDigest } = traits;
     this.#token = traits.identity;
     this.#changes = traits.changes ?? new Changes();
     const nameOf = (command: unknown): string | undefined => {
@@ -131,6 +131,12 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
       pause() {
         const current = pause?.();
         return current && { ended: current.ended, holds: (command) => startsWith(command, mark) };
+      },
+      indexWaits: indexWaits && {
+        ...indexWaits,
+        ofCommand: (command, index) =>
+          command instanceof AppCall ? indexWaits.ofCommand(command.value, index) : undefined,
+        ofQuery: (query) => (query instanceof AppCall ? indexWaits.ofQuery(query.value) : undefined),
       },
       changes: this.#changes,
       scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),

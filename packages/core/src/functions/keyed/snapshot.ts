@@ -11,9 +11,13 @@ import { pacer } from '../pacer.js';
 // A key is a JSON string, which preserves unpaired surrogates. If an object's first byte is 0 or 1 (see `MARKED` and
 // `STRUCTURED`), it is stored as `prefix`. With the built-in codecs, the snapshot is therefore one JSON document that
 // starts with an unknown mark, and a release without `defineObjects` rejects it with an error that quotes that mark.
+//
+// "defineTables snapshot, format 1" differs only in that name. Its keys are `table/key`.
 
-const MAGIC = '\0["\\u0000defineObjects snapshot, format ';
-const HEADER = `${MAGIC}1"\n`;
+export type KeyedApi = 'defineObjects' | 'defineTables';
+
+const magicOf = (api: KeyedApi): string => `\0["\\u0000${api} snapshot, format `;
+const headerOf = (api: KeyedApi): string => `${magicOf(api)}1"\n`;
 const END = ']\n';
 const NEWLINE = 0x0a;
 const CHUNK_BYTES = 256 * 1024;
@@ -21,21 +25,26 @@ const CHUNK_BYTES = 256 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-export const isObjectsSnapshot = (bytes: Uint8Array): boolean =>
-  decoder.decode(bytes.subarray(0, MAGIC.length)) === MAGIC;
+export const keyedApiOf = (snapshot: Uint8Array): KeyedApi | undefined =>
+  (['defineObjects', 'defineTables'] as const).find(
+    (api) => decoder.decode(snapshot.subarray(0, magicOf(api).length)) === magicOf(api),
+  );
 
-/** Starts iterating `objects` synchronously, when the first chunk is requested. */
+/** Starts iterating `objects` synchronously, when the first chunk is requested. Skips those without bytes. */
 export async function* writeObjects(
-  objects: Iterable<[string, Uint8Array]>,
+  api: KeyedApi,
+  objects: Iterable<[string, Uint8Array | undefined]>,
   clock: Clock | undefined,
 ): AsyncGenerator<Uint8Array> {
   const pace = pacer(clock);
   // Copy each object immediately. Thousands of small buffers that stay alive cause long garbage collection pauses.
-  let chunk = new VarintWriter(0).bytes(encoder.encode(HEADER));
+  let chunk = new VarintWriter(0).bytes(encoder.encode(headerOf(api)));
   for (const [key, bytes] of objects) {
-    const prefix = bytes[0] === 0 || bytes[0] === 1 ? [bytes[0]] : [];
-    const line = encoder.encode(`,${JSON.stringify([key, bytes.length - prefix.length, ...prefix])},\n`);
-    chunk.bytes(line).bytes(bytes.subarray(prefix.length));
+    if (bytes !== undefined) {
+      const prefix = bytes[0] === 0 || bytes[0] === 1 ? [bytes[0]] : [];
+      const line = encoder.encode(`,${JSON.stringify([key, bytes.length - prefix.length, ...prefix])},\n`);
+      chunk.bytes(line).bytes(bytes.subarray(prefix.length));
+    }
     if (chunk.length >= CHUNK_BYTES) {
       yield chunk.finish().slice();
       chunk = new VarintWriter(CHUNK_BYTES);
@@ -49,12 +58,13 @@ export async function* writeObjects(
 type AddObject = (key: string, bytes: Uint8Array) => void;
 
 export async function readObjects(
+  api: KeyedApi,
   chunks: AsyncIterable<Uint8Array>,
   clock: Clock | undefined,
   add: AddObject,
 ): Promise<void> {
   const pace = pacer(clock);
-  const parser = parse(add);
+  const parser = parse(api, add);
   let wanted = parser.next();
   const parts: Uint8Array[] = [];
   let size = 0;
@@ -83,18 +93,18 @@ export async function readObjects(
     }
   }
   if (failure !== undefined) throw failure.error;
-  if (wanted.done !== true) throw cannotRestore('it is truncated, or was not written by defineObjects');
+  if (wanted.done !== true) throw cannotRestore(`it is truncated, or was not written by ${api}`);
 }
 
 /** Yields what it needs next: a line, or a number of bytes. */
-function* parse(add: AddObject): Generator<number | 'line', void, Uint8Array> {
+function* parse(api: KeyedApi, add: AddObject): Generator<number | 'line', void, Uint8Array> {
   // Compare byte by byte, because another state machine's snapshot may be shorter than the header.
-  for (const [at, expected] of encoder.encode(HEADER).entries()) {
+  for (const [at, expected] of encoder.encode(headerOf(api)).entries()) {
     if ((yield 1)[0] === expected) continue;
     throw cannotRestore(
-      at < MAGIC.length
-        ? 'this node uses defineObjects, but the snapshot was written by defineStateMachine or another state machine'
-        : 'it has an unknown defineObjects format; upgrade this node',
+      at < magicOf(api).length
+        ? `this node uses ${api}, but the snapshot was written by defineStateMachine, ${api === 'defineTables' ? 'defineObjects' : 'defineTables'} or another state machine`
+        : `it has an unknown ${api} format; upgrade this node`,
     );
   }
   for (let line = decoder.decode(yield 'line'); line !== END; line = decoder.decode(yield 'line')) {

@@ -37,7 +37,7 @@ export function openObjectStore(model: Model, { changes, hosts, time }: StoreOwn
     });
   const stateOf = (row: Row<unknown> | undefined): unknown => (row === undefined ? format.decode(initial) : row.state);
   const stream = (encode: (row: Row<unknown>) => Uint8Array): AsyncIterable<Uint8Array> =>
-    writeObjects(table.scan(encode), hosts.first?.clock);
+    writeObjects('defineObjects', table.scan(encode), hosts.first?.clock);
   const snapshot = (limit?: PauseLimit): AsyncIterable<Uint8Array> =>
     stream(({ key, state }) => format.encodeState(state, `objects[${JSON.stringify(key)}]`, limit?.()));
 
@@ -77,7 +77,7 @@ export function openObjectStore(model: Model, { changes, hosts, time }: StoreOwn
     if (result instanceof CommandRejectedError) return result;
     if (isDeleting) remove(key);
     else if (row === undefined) {
-      table.add(key, state);
+      table.put(key, state);
       changes.report(KEY_LIST);
     }
     return result;
@@ -95,10 +95,10 @@ export function openObjectStore(model: Model, { changes, hosts, time }: StoreOwn
     async restore(chunks) {
       const restored = new ObjectTable<unknown>();
       const [expected, missing] = [fieldsOf(definition.initial), new Set<string>()];
-      await readObjects(chunks, hosts.first?.clock, (key, bytes) => {
+      await readObjects('defineObjects', chunks, hosts.first?.clock, (key, bytes) => {
         const state = format.decode(bytes);
         addMissingFields(expected, state, missing);
-        restored.add(key, state);
+        restored.put(key, state);
       });
       hosts.first?.fieldsMissing([...missing]);
       table = restored;
@@ -147,7 +147,7 @@ function listKeys<State>(table: ObjectTable<State>, options: ObjectKeysOptions =
   return keys.length > limit ? { keys: keys.slice(0, limit), next: keys[limit - 1]! } : { keys };
 }
 
-async function hashOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+export async function hashOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   const hash = createHash();
   for await (const chunk of chunks) hash.update(chunk);
   return hash.digest('hex');

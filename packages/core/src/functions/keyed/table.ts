@@ -41,11 +41,12 @@ export class ObjectTable<State> {
     return row;
   }
 
-  /** The key must be new. */
-  add(key: string, state: State): void {
+  /** Adds or replaces a row. An open scan keeps the old one. */
+  put(key: string, state: State): void {
     const { page, rows, at } = this.#locate(key);
     const grown = this.#scans.size > 0 ? rows.slice() : rows;
-    grown.splice(at, 0, { key, state, epoch: this.#epoch });
+    if (rows[at]?.key === key) grown[at] = { key: rows[at].key, state, epoch: this.#epoch };
+    else grown.splice(at, 0, { key, state, epoch: this.#epoch });
     if (grown.length <= MAX_PAGE_ROWS) this.#pages[page] = grown;
     else this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ROWS / 2), grown.slice(MAX_PAGE_ROWS / 2));
   }
@@ -54,7 +55,8 @@ export class ObjectTable<State> {
     const { page, rows, at } = this.#locate(key);
     if (rows[at]?.key !== key) return false;
     if (rows.length === 1) this.#pages.splice(page, 1);
-    else this.#pages[page] = rows.toSpliced(at, 1);
+    else if (this.#scans.size > 0) this.#pages[page] = rows.toSpliced(at, 1);
+    else rows.splice(at, 1);
     return true;
   }
 
@@ -66,10 +68,25 @@ export class ObjectTable<State> {
     return keys.slice(0, limit);
   }
 
+  /** The rows from `low` up to, but not including, `high`. The table must not change meanwhile. */
+  *range(low: string, high: string, reverse: boolean = false): Generator<Row<State>> {
+    const step = reverse ? -1 : 1;
+    let { page, at } = this.#locate(reverse ? high : low);
+    if (reverse) at--;
+    for (let rows = this.#pages[page]; rows !== undefined; at = reverse ? (rows?.length ?? 0) - 1 : 0) {
+      for (; at >= 0 && at < rows.length; at += step) {
+        const row = rows[at]!;
+        if (reverse ? row.key < low : row.key >= high) return;
+        yield row;
+      }
+      rows = this.#pages[(page += step)];
+    }
+  }
+
   /** Encodes each object as it was at the first `next`. An object that changes before it is reached is encoded early. */
-  *scan(encode: (row: Row<State>) => Uint8Array): Generator<[key: string, bytes: Uint8Array]> {
+  *scan<Bytes>(encode: (row: Row<State>) => Bytes): Generator<[key: string, bytes: Bytes]> {
     const epoch = this.#epoch++;
-    const saved = new Map<Row<State>, Uint8Array>();
+    const saved = new Map<Row<State>, Bytes>();
     let reached: string | undefined;
     let failure: { readonly error: unknown } | undefined;
     const save = (row: Row<State>): void => {
@@ -113,8 +130,12 @@ export class LazyRow<State> implements Row<State> {
   readonly #load: (source: unknown, key: string) => State;
   #state: State | undefined;
 
-  constructor(source: Omit<Row<unknown>, 'epoch'>, load: (source: unknown, key: string) => State) {
-    this.key = source.key;
+  constructor(
+    source: Omit<Row<unknown>, 'epoch'>,
+    load: (source: unknown, key: string) => State,
+    key: string = source.key,
+  ) {
+    this.key = key;
     this.#source = source;
     this.#load = load;
   }

@@ -22,7 +22,11 @@ export function withAlarm(definition: AnyDefinition, format: Format): AnyDefinit
 
 /** Returns Infinity if there is no deadline. Only the leader calls this between commands, so it must change nothing. */
 export function deadlineOf({ alarm }: AnyDefinition, format: Format, state: unknown): number {
-  const deadline = format.runQuery(state, (view) => requireSync(alarm?.at(view), 'alarm.at')).result ?? Infinity;
+  return checkDeadline(format.runQuery(state, (view) => requireSync(alarm?.at(view), 'alarm.at')).result);
+}
+
+export function checkDeadline(result: unknown): number {
+  const deadline = result ?? Infinity;
   if (typeof deadline === 'number' && !Number.isNaN(deadline)) return deadline;
   const found = typeof deadline === 'number' ? 'NaN' : typeof deadline;
   throw new InvalidArgumentError(`alarm.at must return milliseconds since 1970 or undefined, not ${found}`);

@@ -35,10 +35,17 @@ export class AlarmSource {
     return this.#store.items().map(({ key }) => key);
   }
 
+  hasAlarm(key: string): boolean {
+    const { schema } = this.#model;
+    return schema === undefined || schema.tableOf(key)?.alarm !== undefined;
+  }
+
   /** Infinity if the object has no deadline, or does not exist. */
   deadlineOf(key: string): number {
-    const item = this.#store.get(key);
-    return item === undefined ? Infinity : deadlineOf(this.#model.definition, this.#model.format, item.state);
+    const { definition, format, schema } = this.#model;
+    const item = this.hasAlarm(key) ? this.#store.get(key) : undefined;
+    if (item === undefined) return Infinity;
+    return schema?.deadlineOf(key, item.state as object) ?? deadlineOf(definition, format, item.state);
   }
 
   commandOf(key: string): unknown {
@@ -50,7 +57,9 @@ export class AlarmSource {
    * when the command is applied is not an option: earlier releases keep them, so the replicas would diverge.
    */
   async tryOnCopy(key: string, attempt: Attempt): Promise<void> {
-    const { definition, format, isKeyed } = this.#model;
+    const { definition, format, isKeyed, schema } = this.#model;
+    // With tables, a command that throws changes nothing.
+    if (schema !== undefined) return;
     const copy = isKeyed || this.#isWorthCopying(attempt) ? await this.#store.copy(key) : undefined;
     if (copy === undefined) return;
     // A correct alarm can throw on such a copy.

@@ -4,6 +4,7 @@ import type { ChangeObserver, Scope } from '../../node/machine/changes.js';
 import type { AlarmContext } from '../../node/machine/versions.js';
 import { Heap } from '../../util/heap.js';
 import { describeThrown } from '../../util/thrown.js';
+import { ALARM } from './alarm-command.js';
 import { AlarmSource } from './alarm-source.js';
 import type { VersionedState } from './state.js';
 
@@ -58,7 +59,7 @@ export function attachAlarms(context: AlarmContext, state: VersionedState): Alar
   let isLeader = false;
   const restart = (): void => {
     alarms?.stop();
-    const isEnabled = isLeader && state.version > 0 && state.model.definition.alarm !== undefined;
+    const isEnabled = isLeader && state.version > 0 && ALARM in state.model.commands;
     alarms = isEnabled ? new LeaderAlarms(context, new AlarmSource(state)) : undefined;
   };
   const setRole = ({ role }: { readonly role: string }): void => {
@@ -114,7 +115,7 @@ class LeaderAlarms {
   }
 
   changed(scope: Scope): void {
-    if (typeof scope !== 'string') return;
+    if (typeof scope !== 'string' || !this.#source.hasAlarm(scope)) return;
     if (this.#changed.size === 0) this.#wakeIn(this.#collectMs);
     this.#changed.add(scope);
   }

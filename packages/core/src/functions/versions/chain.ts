@@ -6,7 +6,7 @@ import { checkInteger, checkObject, checkOptional, checkType } from '../../util/
 import { printWarning } from '../../util/check-options.js';
 import type { CallKind } from '../calls.js';
 import { checkReservedNames, checkSync } from '../definition.js';
-import type { Model } from '../model.js';
+import type { AnyDefinition, Model } from '../model.js';
 
 /** A definition and those that precede it, oldest first. */
 export type Chain = readonly Model[];
@@ -33,7 +33,8 @@ export function chainOf(model: Model): Chain {
     return [model];
   }
   checkInteger('version', version, 1, MAX_SECOND_VERSION);
-  checkReservedNames(definition);
+  // Tables can replace the built-in calls of objects, so that callers keep them after a split.
+  checkReservedNames(definition, model.schema && ['$delete', '$keys']);
   checkOptional('migrate', migrate, 'function');
   checkOptional('split', split, 'function');
   checkOptional('automatic', automatic, 'boolean');
@@ -51,14 +52,22 @@ export function chainOf(model: Model): Chain {
     rejectAny({ migrate, split, automatic: automatic === false || undefined }, 'previous');
     return [model];
   }
-  const earlier = Reflect.get(Object(previous), CHAIN) as Chain | undefined;
-  if (earlier === undefined)
-    throw new InvalidArgumentError(
-      'previous must be the result of defineStateMachine or defineObjects, not an instance or a wrapper',
-    );
+  const earlier = chainBefore(definition);
   checkSuccession(earlier.at(-1)!, model);
   return [...earlier, model];
 }
+
+export function chainBefore({ previous }: AnyDefinition): Chain {
+  const chain = previous === undefined ? [] : (Reflect.get(Object(previous), CHAIN) as Chain | undefined);
+  if (chain !== undefined) return chain;
+  throw new InvalidArgumentError(
+    'previous must be the result of defineStateMachine, defineObjects or defineTables, not an instance or a wrapper',
+  );
+}
+
+/** A state can only move to a later API. */
+const apis = ['defineStateMachine', 'defineObjects', 'defineTables'];
+const apiOf = ({ isKeyed, schema }: Model): string => apis[schema ? 2 : Number(isKeyed)]!;
 
 function rejectAny(fields: Record<string, unknown>, needed: string): void {
   const name = Object.keys(fields).find((each) => fields[each] !== undefined);
@@ -70,13 +79,14 @@ function checkSuccession(before: Model, model: Model): void {
   const used = before.definition.commandVersions?.latest ?? versionOf(before);
   if (versionOf(model) <= used)
     throw new InvalidArgumentError(`version must be greater than ${used}, which previous already uses`);
-  if (before.isKeyed && !model.isKeyed)
-    throw new InvalidArgumentError('cannot return from defineObjects to defineStateMachine');
-  const isSplit = model.isKeyed && !before.isKeyed;
-  if (isSplit && (split === undefined || migrate !== undefined))
-    throw new InvalidArgumentError('to move from defineStateMachine to defineObjects, use split instead of migrate');
-  if (!isSplit && split !== undefined)
-    throw new InvalidArgumentError('split only moves from defineStateMachine to defineObjects; use migrate');
+  const [from, to] = [apiOf(before), apiOf(model)];
+  if (apis.indexOf(to) < apis.indexOf(from)) throw new InvalidArgumentError(`cannot return from ${from} to ${to}`);
+  if (from !== to && (split === undefined || migrate !== undefined))
+    throw new InvalidArgumentError(`to move from ${from} to ${to}, use split instead of migrate`);
+  if (from === to && split !== undefined)
+    throw new InvalidArgumentError(
+      `split only moves from one API to another, but previous is also from ${to}; use migrate`,
+    );
   if (!sharesEncoding(before, model))
     throw new InvalidArgumentError(
       'cannot change the codec, because members with either version read the same log; use the codec of previous, or add structuredCodec() if it has none',
@@ -134,6 +144,7 @@ export function commandVersionsOfChain(chain: Chain): CommandVersions<readonly u
 }
 
 export function versionOmittingAlarm(chain: Chain): number | undefined {
+  if (chain.at(-1)!.schema !== undefined) return chain.findLast(({ omitsAlarm }) => omitsAlarm)?.definition.version;
   const last = chain.findLastIndex(({ definition }) => 'alarm' in definition);
   const next = chain[last + 1];
   return chain[last]?.definition.alarm === undefined || next === undefined ? undefined : versionOf(next);

@@ -1,5 +1,4 @@
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
-import type { Scope } from '../../node/machine/changes.js';
 import { offerTraits } from '../../node/machine/traits.js';
 import { KEEP_CODEC, wrapperError } from '../../node/machine/versions.js';
 import type { Versions } from '../../node/machine/versions.js';
@@ -44,7 +43,8 @@ export function createVersionedMachine(chain: Chain): object {
       );
     if (!time.advanceTo(index)) throw wrapperError('must pass on the index of each entry');
     const { model, store } = state;
-    state.willChange(model.isKeyed ? String(args[0]) : '');
+    state.willRun();
+    if (model.schema === undefined) state.willChange(model.isKeyed ? String(args[0]) : '');
     // The command was proposed just before the switch that removed it.
     if (!Object.hasOwn(model.commands, name)) return new CommandRejectedError(unavailable('commands', name));
     if (!model.isKeyed) changes.report('');
@@ -63,12 +63,20 @@ export function createVersionedMachine(chain: Chain): object {
     }
   }
 
+  function waitOf(kind: CallKind, call: unknown): Promise<void> | undefined {
+    const [name, ...args]: readonly unknown[] = Array.isArray(call) ? call : [];
+    return Object.hasOwn(state.model[kind], name as string)
+      ? state.store.waitOf?.(kind, name as string, args)
+      : undefined;
+  }
+
   const header = (): VersionedState['header'] => state.header;
   const snapshot = (): AsyncIterable<Uint8Array> => withHeader(header, () => state.store.snapshot());
   const machine = {
     ...dispatchCalls(latest.format, {
       ...names,
       commandVersions,
+      trimsArguments: latest.schema !== undefined,
       checkCall(kind, name, args) {
         const { model } = names[kind][name]!;
         if (versionOf(model) < state.version) throw unavailable(kind, name);
@@ -113,18 +121,17 @@ export function createVersionedMachine(chain: Chain): object {
     hosts,
     pause: () => state.store.pause(),
     changes,
-    scopeOf: (call) => scopeOf(state, call),
+    // Only tables renew a subscription's scope. Otherwise it stays valid: a query of a single state has none, and keys never change.
+    scopeOf: (call) => state.model.scopeOf?.(call),
+    reportsReads: latest.schema !== undefined,
+    indexWaits: latest.schema && {
+      isBuilding: () => state.store.isBuilding?.() === true,
+      ofCommand: (call, index) => (time.advanceTo(index) ? waitOf('commands', call) : undefined),
+      ofQuery: (call) => waitOf('queries', call),
+    },
     versions,
   });
   return machine;
-}
-
-/**
- * A subscription keeps its scope, so the scope has to be valid in every later version. A query of a single state has none,
- * and reruns after every write.
- */
-function scopeOf({ model }: VersionedState, query: unknown): Scope | undefined {
-  return model.scopeOf?.(query);
 }
 
 const hasDigest = ({ definition, format }: Model): boolean =>

@@ -7,8 +7,11 @@ import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
 import { copyAnyState, copyInSlices, copyState } from '../format.js';
 import type { Item, Migration, Model, Store } from '../model.js';
+import { migrateToTables } from '../tables/migration.js';
+import type { Guard } from '../tables/migration.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
+import { itemsOf } from './pairs.js';
 
 const MAX_SPINS = 100_000;
 const AFTER_SWITCH =
@@ -20,11 +23,28 @@ export function migrate(before: Model, from: Store, model: Model, to: Store): vo
   const { convert, failure } = migrationOf(model, AFTER_SWITCH);
   // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
   const needsCopy = before.isKeyed && model.definition.migrate !== undefined;
-  const items = from.items();
-  to.adopt(model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, AFTER_SWITCH) : items, {
+  to.adopt(regroup(before, model, from.items(), AFTER_SWITCH), {
+    before,
+    from,
     convert: (old, key) => convert(needsCopy ? copyAnyState(before.format, old) : old, key),
     failure,
   });
+}
+
+/** Returns the items under the keys that they have in `model`, in key order. */
+function regroup(before: Model, model: Model, items: readonly Item[], advice: string): readonly Item[] {
+  if (model.schema !== undefined) return migrateToTables(before, model, items, guardOf(model, advice));
+  return model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, advice) : items;
+}
+
+function guardOf(model: Model, advice: string): Guard {
+  return (what, work) => {
+    try {
+      return work();
+    } catch (error) {
+      throw migrationError(model, what(), error, advice);
+    }
+  };
 }
 
 export interface Fingerprints {
@@ -40,21 +60,35 @@ export function* rehearse(chain: Chain, item: Item): Slices<Fingerprints> {
 function* fingerprintAfter([before, ...later]: Chain, item: Item): Slices<number> {
   const model = later[0];
   if (model === undefined) return mix(hashText(item.key), yield* fingerprint(item.state));
-  const migration = migrationOf(model, '');
   let hash = 0;
-  for (const { key, state } of model.isKeyed && !before!.isKeyed ? split(model, item.state, '') : [item]) {
-    let migrated: unknown;
-    try {
-      const converted = migration.convert(state, key);
-      migrated = model.isKeyed ? copyState(model.format, converted) : yield* copyInSlices(model.format, converted);
-    } catch (error) {
-      throw migration.failure(error, key);
-    }
+  for (const each of regroup(before!, model, [item], '')) {
+    const { key } = each;
+    const migrated = model.schema ? rehearseRow(model, each) : yield* rehearseState(model, each);
     // The result must not depend on the length of the chain, because releases may reach a version in different steps.
-    hash ^= yield* fingerprintAfter(later, { key, state: migrated });
+    if (migrated !== undefined) hash ^= yield* fingerprintAfter(later, { key, state: migrated });
     yield;
   }
   return hash;
+}
+
+function* rehearseState(model: Model, { key, state }: Item): Slices<unknown> {
+  const migration = migrationOf(model, '');
+  try {
+    const converted = migration.convert(state, key);
+    return model.isKeyed ? copyState(model.format, converted) : yield* copyInSlices(model.format, converted);
+  } catch (error) {
+    throw migration.failure(error, key);
+  }
+}
+
+/** Reading the state migrates the row. Its new indexes must accept it too. */
+function rehearseRow(model: Model, { key, state }: Item): unknown {
+  try {
+    model.schema!.positionsOf(model.schema!.tableOf(key)!, key, state as object | undefined);
+    return state;
+  } catch (error) {
+    throw migrationError(model, 'the state', error, '');
+  }
 }
 
 /**
@@ -92,14 +126,8 @@ function split(model: Model, old: unknown, advice: string): Item[] {
     const pairs = requireSync(model.definition.split!(old), 'split') as Iterable<unknown>;
     if (!isObject(pairs) || !(Symbol.iterator in pairs))
       throw new Error('split must return a list of [key, state] pairs');
-    const items = Array.from(pairs, (pair): Item => {
-      const [key, state]: readonly unknown[] = Array.isArray(pair) ? pair : [];
-      if (typeof key !== 'string') throw new Error('split must return [key, state] pairs whose keys are strings');
-      return { key, state: checkState(state, 'split') };
-    });
-    items.sort((a, b) => (a.key < b.key ? -1 : 1));
-    const duplicate = items.find(({ key }, position) => key === items[position + 1]?.key);
-    if (duplicate !== undefined) throw new Error(`split returned the key ${JSON.stringify(duplicate.key)} twice`);
+    const items = itemsOf(pairs, '');
+    for (const { state } of items) checkState(state, 'split');
     return items;
   } catch (error) {
     throw migrationError(model, 'the state', error, advice);

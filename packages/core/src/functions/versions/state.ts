@@ -43,9 +43,12 @@ export class VersionedState {
   }
 
   /** Call this before each command. */
-  willChange(key: string): void {
+  willRun(): void {
     if (this.version !== versionOf(this.model)) throw this.#lacks('the log has commands of', this.version);
     this.isUsed = true;
+  }
+
+  willChange(key: string): void {
     if (this.#rehearsals.size > 0) for (const rehearsal of this.#rehearsals.values()) rehearsal.willChange(key);
   }
 
@@ -119,6 +122,7 @@ export class VersionedState {
     return model.open(model, {
       changes: this.changes,
       hosts: this.hosts,
+      willChange: (key) => this.willChange(key),
       time: versionOf(model) > 0 ? this.time : undefined,
     });
   }

@@ -89,11 +89,11 @@ type DefinitionWithoutVersion = { readonly version?: never };
 
 type Mistake<Message> = { readonly mistake: Message };
 
-type Rejecting<Message> = [Message] extends [never] ? unknown : { readonly version: Mistake<Message> };
+export type Rejecting<Message> = [Message] extends [never] ? unknown : { readonly version: Mistake<Message> };
 
-type StateOf<Previous> = Previous extends { readonly state?: infer State } ? State : unknown;
+export type StateOf<Previous> = Previous extends { readonly state?: infer State } ? State : unknown;
 
-type FunctionsOf<Previous> = Previous extends () => FunctionsStateMachine<infer Commands, infer Queries>
+export type FunctionsOf<Previous> = Previous extends () => FunctionsStateMachine<infer Commands, infer Queries>
   ? { commands: Commands; queries: Queries }
   : { commands: unknown; queries: unknown };
 
@@ -108,7 +108,7 @@ type MissingMigration<State, Context, Previous, Fields> = [Previous] extends [ne
     : never;
 
 /** Either version may run a call, so a function that keeps its name must keep its arguments. */
-type ChangedArguments<Kind extends string, Functions, Old> = string extends keyof Functions | keyof Old
+export type ChangedArguments<Kind extends string, Functions, Old> = string extends keyof Functions | keyof Old
   ? never
   : {
       [Name in keyof Functions & keyof Old & string]: [ArgumentsOf<Functions[Name]>, ArgumentsOf<Old[Name]>] extends [

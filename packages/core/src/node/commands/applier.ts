@@ -7,6 +7,8 @@ import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { isError } from '../../util/realms.js';
+import type { IndexWaits } from '../machine/index-waits.js';
+import { commandOf } from '../sessions/entries.js';
 import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';
 import type { SessionTable, Step } from '../sessions/table.js';
@@ -38,6 +40,7 @@ export interface ApplierHost<Result> {
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
   /** See `MachineTraits.pause`. */
   readonly pause?: (() => Pause | undefined) | undefined;
+  readonly indexWaits?: IndexWaits | undefined;
   /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
@@ -191,9 +194,12 @@ export class Applier<Command, Result> {
   #apply(fetched: readonly Entry[]): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
     const pause = this.#host.pause?.();
-    if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause);
+    if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause.ended);
     const entries = this.#endAtMarker(this.#endAtConfiguration(endBeforeHeld(batch, pause)));
     this.#check(entries);
+    const isBuilding = this.#host.indexWaits?.isBuilding() === true;
+    const built = isBuilding ? this.#indexWaitOf(entries[0]!) : undefined;
+    if (built !== undefined) return this.#waitFor(built);
     const limit = this.#limit;
     const steps: Step[] = [];
     const results: Result[] = [];
@@ -216,8 +222,10 @@ export class Applier<Command, Result> {
     this.#isApplying = true;
     do {
       const commands: Applied<Command>[] = [];
-      while (count < entries.length && commands.length < limit.commands)
+      while (count < entries.length && commands.length < (isBuilding ? 1 : limit.commands)) {
+        if (isBuilding && count > 0 && this.#indexWaitOf(entries[count]!) !== undefined) break;
         this.#begin(entries[count++]!, commands, steps);
+      }
       if (commands.length === 0) break;
       firstIndex ||= commands[0]!.index;
       lastIndex = commands.at(-1)!.index;
@@ -236,8 +244,18 @@ export class Applier<Command, Result> {
     finish();
   }
 
-  /** This wait is not a stall. The encoding always ends, and another leader would soon pause in the same way. */
-  #waitFor({ ended }: Pause): void {
+  #indexWaitOf(entry: Entry): Promise<void> | undefined {
+    try {
+      const command = commandOf(entry);
+      return command && this.#host.indexWaits!.ofCommand(this.#decode(command), entry.index);
+    } catch {
+      // Applying the entry reports that it is malformed, unless its session skips it.
+      return undefined;
+    }
+  }
+
+  /** This wait is not a stall. The work always ends, and another leader would soon pause in the same way. */
+  #waitFor(ended: Promise<unknown>): void {
     this.#isBusy = true;
     // Resume in a later event-loop iteration, so that a wrapper can still add its own state to the snapshot.
     void ended.then(() =>

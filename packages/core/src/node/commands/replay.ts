@@ -18,6 +18,7 @@ export function replayLog({ clock, hasStopped, machine, sessions, storage }: Sta
   return new Promise((resolve, reject) => {
     const applier: Applier<unknown, unknown> = new Applier(machine, sessions, appliedIndex, {
       clock,
+      indexWaits: machine.traits.indexWaits,
       time: machine.traits.versions?.time,
       entries: (from, to, maxBytes) => storage.entries(from, to, maxBytes),
       applied: (entries) => {

@@ -9,6 +9,8 @@ export interface MachineHost {
   fieldsMissing(fields: readonly string[]): void;
   /** Encoding the state has kept commands waiting for this long. */
   paused(ms: number): void;
+  /** Only the first message for each table or index is logged. */
+  indexFailed?(subject: string, message: string): void;
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
+import type { IndexWaits } from './index-waits.js';
 import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
 
@@ -29,6 +30,9 @@ export interface MachineTraits {
   readonly changes?: Changes | undefined;
   /** Returns the part of the state that a query reads, or undefined if it may read any part. */
   readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
+  /** Whether a query may replace its scope through `changes.startReads`. */
+  readonly reportsReads?: boolean | undefined;
+  readonly indexWaits?: IndexWaits | undefined;
   /** Present for a definition with a `version`. */
   readonly versions?: Versions | undefined;
   /** Methods of `StateMachine` that were put in a definition, where they have no effect. */
@@ -87,7 +91,7 @@ export function offerTraits(
       }),
       // A trait that describes a method ends where that method is replaced.
       ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
-      ...(!keeps('query') && { scopeOf: undefined }),
+      ...(!keeps('query') && { scopeOf: undefined, reportsReads: false }),
     };
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };
   };

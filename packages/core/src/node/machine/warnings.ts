@@ -63,7 +63,7 @@ export class MachineWarnings implements MachineHost {
     if (versions?.omittingAlarm === undefined || !this.#isNew('alarm')) return;
     this.#options.logger(
       'warn',
-      `version ${versions.omittingAlarm} of the state machine omits the alarm of previous, so no deadline runs after the switch; repeat alarm in the new version, or set alarm: undefined to remove it`,
+      `version ${versions.omittingAlarm} of the state machine omits the alarm of previous, so its deadlines end at the switch; repeat the alarm in the new version, or set it to undefined`,
       { event: 'alarm_missing' },
     );
   }
@@ -93,9 +93,13 @@ export class MachineWarnings implements MachineHost {
     if (ms <= raft.electionTimeoutMs.min || !this.#isNew('pause')) return;
     logger(
       'warn',
-      `encoding the state for a snapshot or a check took ${Math.round(ms)} ms, during which this member cannot apply commands; to avoid the pause, split the state into small objects with defineObjects`,
+      `encoding the state for a snapshot or a check took ${Math.round(ms)} ms, during which this member cannot apply commands; to avoid the pause, move the state to defineTables or defineObjects`,
       { event: 'state_too_large' },
     );
+  }
+
+  indexFailed(subject: string, message: string): void {
+    if (this.#isNew(`index ${subject}`)) this.#options.logger('error', message, { event: 'index_failed' });
   }
 
   #unprotected(problem: string): void {

@@ -75,7 +75,7 @@ export class Subscription<Answer> {
         this.#isFailing = false;
       } catch (error) {
         // Log only the first of consecutive failures, because the query runs again after every batch.
-        if (!this.#isFailing)
+        if (!this.#isFailing && !this.#ended.signal.aborted)
           this.#host.logger('error', `a subscribed query failed: ${describeThrown(error)}`, {
             event: 'query_failed',
             error,

@@ -2,6 +2,7 @@ import { type LoopBlock, warnOfBlock } from '../../util/blocked-loop.js';
 import { wallTimeOf } from '../../clock.js';
 import type { Effects } from '../../consensus/effects.js';
 import { Raft } from '../../consensus/raft.js';
+import { NodeStoppedError } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { Message } from '../../messages.js';
 import type { Storage } from '../../storage.js';
@@ -168,6 +169,7 @@ export class Driver<Command, Result, Query, Answer> {
         this.raft.cachedEntries(from, to, maxBytes) ?? storage.entries(from, to, maxBytes),
       applied: (entries, outcomes) => this.#applied(entries, outcomes),
       pause: machine.traits.pause,
+      indexWaits: machine.traits.indexWaits,
       time: versions?.time,
       resultNotKept: () => incidents.resultNotKept(),
       waitChanged: () => this.#applyWaitChanged(),
@@ -492,13 +494,19 @@ export class Driver<Command, Result, Query, Answer> {
     this.steps.scheduleBy(this.#sessionExpiry.deadline(this.raft));
   }
 
-  /** Runs a query, first waiting for any snapshot restore in progress, or the rehearsal of a starting member. */
+  /** Runs a query, first waiting for any snapshot restore, the rehearsal of a starting member, or an index. */
   query(query: Query): Answer | Promise<Answer> {
     const { machine } = this.#host;
     const { restoring } = this.snapshots.installer;
     const starting = this.switcher?.starting;
     if (starting !== undefined) return starting.then(() => this.query(query));
-    return restoring === undefined ? machine.query(query) : restoring.then(() => machine.query(query));
+    if (restoring !== undefined) return restoring.then(() => machine.query(query));
+    const { indexWaits } = machine.traits;
+    const built = indexWaits?.isBuilding() === true ? indexWaits.ofQuery(query) : undefined;
+    if (built === undefined) return machine.query(query);
+    return built.then(() =>
+      this.#isStopped ? Promise.reject(new NodeStoppedError('the node is stopped')) : this.query(query),
+    );
   }
 
   /**

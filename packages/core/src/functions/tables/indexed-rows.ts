@@ -1,0 +1,200 @@
+import { describeThrown } from '../../util/thrown.js';
+import { ObjectTable } from '../keyed/table.js';
+import type { StoreOwner } from '../model.js';
+import { pacer } from '../pacer.js';
+import { firstPartOf, justAfter } from './positions.js';
+import { boundsOf, scopeOf } from './range.js';
+import type { Range } from './range.js';
+import { nameOf } from './rows.js';
+import type { IndexSchema, Schema, TableSchema } from './schema.js';
+
+/** A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). */
+export type Rows = ObjectTable<object | undefined>;
+
+/** Maps positions to ids. */
+export type Index = ObjectTable<string>;
+
+export interface Listed {
+  readonly position: string;
+  readonly id: string;
+}
+
+/** A change that can no longer fail. `from` and `to` have the row's position in each index of its table. */
+export interface Write {
+  readonly table: TableSchema;
+  readonly id: string;
+  readonly existed: boolean;
+  readonly row: object | undefined;
+  readonly from: readonly (string | undefined)[];
+  readonly to: readonly (string | undefined)[];
+}
+
+/** One walk through a table, which fills its new indexes and removes its placeholders. */
+export interface Build {
+  readonly table: TableSchema;
+  readonly indexes: readonly IndexSchema[];
+  readonly hasPlaceholders: boolean;
+  readonly waiting: (() => void)[];
+  nextId: string;
+  failure?: { readonly error: unknown };
+}
+
+/**
+ * The stored rows and their indexes. Indexes are derived, so each member builds them at its own pace. Writes also update an
+ * unfinished index, and no call ever reads one, so that pace cannot affect a result.
+ */
+export class IndexedRows {
+  readonly schema: Schema;
+  readonly rows: Rows;
+  readonly #owner: StoreOwner;
+  readonly #indexes = new Map<IndexSchema, Index>();
+  readonly #builds = new Map<TableSchema, Build>();
+  #isClosed = false;
+  #isRunning = false;
+
+  /** `origin` is where the rows come from: the previous version's tables, a split of objects, or anything else. */
+  constructor(schema: Schema, rows: Rows, owner: StoreOwner, origin?: IndexedRows | 'objects') {
+    this.schema = schema;
+    this.rows = rows;
+    this.#owner = owner;
+    const previous = origin === 'objects' ? undefined : origin;
+    for (const table of schema.tables.values()) {
+      const indexes: IndexSchema[] = [];
+      for (const index of table.indexes) {
+        const kept = table.migrate === undefined ? previous?.takeIndex(table.name, index) : undefined;
+        this.#indexes.set(index, kept ?? new ObjectTable());
+        if (kept === undefined) indexes.push(index);
+      }
+      const old = previous?.schema.tables.get(table.name);
+      const hasPlaceholders = origin === 'objects' || (old && previous?.buildOf(old, undefined)) !== undefined;
+      const { low, high } = boundsOf(table);
+      if ((indexes.length > 0 || hasPlaceholders) && rows.range(low, high).next().done !== true)
+        this.#builds.set(table, { table, indexes, hasPlaceholders, waiting: [], nextId: low });
+    }
+  }
+
+  /** Gives the next version a finished index that has the same name and function. */
+  takeIndex(tableName: string, { name, of }: IndexSchema): Index | undefined {
+    const table = this.schema.tables.get(tableName);
+    const index = table?.indexes.find((each) => each.name === name && each.of === of);
+    return index && this.buildOf(table!, index) === undefined ? this.#indexes.get(index) : undefined;
+  }
+
+  /** Throws if the row still has to be migrated, and that fails. */
+  get(id: string): object | undefined {
+    return this.rows.get(id)?.state;
+  }
+
+  /** Returns one more row than the limit, if there is one. The index must be finished. */
+  list({ high, index, limit, low, reverse }: Range, isSkipped: (id: string) => boolean): Listed[] {
+    const found: Listed[] = [];
+    const outdated: string[] = [];
+    const entries = index && this.#indexes.get(index)!;
+    for (const entry of (entries ?? this.rows).range(low, high, reverse)) {
+      const id = entries ? (entry.state as string) : entry.key;
+      if (isSkipped(id)) continue;
+      if (index !== undefined && this.schema.positionOf(index, id, this.get(id)) !== entry.key) {
+        this.#reportUnstable(index, id);
+        outdated.push(entry.key);
+      } else if (found.push({ position: entry.key, id }) > limit) break;
+    }
+    for (const position of outdated) entries!.delete(position);
+    return found;
+  }
+
+  write({ existed, from, id, row, table, to }: Write): void {
+    const { changes, willChange } = this.#owner;
+    willChange?.(id);
+    if (row === undefined) this.rows.delete(id);
+    else this.rows.put(id, row);
+    changes.report(id);
+    if (changes.hasRanges && existed === (row === undefined)) changes.reportPosition(scopeOf(table.name), id);
+    for (let at = 0; at < from.length; at++)
+      if (from[at] !== to[at]) this.#move(table, table.indexes[at]!, id, from[at], to[at]);
+  }
+
+  #move(table: TableSchema, index: IndexSchema, id: string, from: string | undefined, to: string | undefined): void {
+    const { changes } = this.#owner;
+    const entries = this.#indexes.get(index)!;
+    if (from !== undefined && !entries.delete(from) && !this.buildOf(table, index)) this.#reportUnstable(index, id);
+    if (to !== undefined) entries.put(to, id);
+    if (!changes.hasRanges) return;
+    for (const position of [from, to]) {
+      if (position === undefined) continue;
+      changes.reportPosition(scopeOf(index.path), position);
+      changes.reportPosition(scopeOf(index.path, firstPartOf(position)), position);
+    }
+  }
+
+  #reportUnstable({ path }: IndexSchema, id: string): void {
+    this.#owner.hosts.first?.indexFailed?.(
+      path,
+      `the index ${path} has given two values for ${nameOf(id)}, so lists can miss rows and replicas can diverge; its function must depend only on the row and the key`,
+    );
+  }
+
+  get isBuilding(): boolean {
+    return this.#isRunning;
+  }
+
+  /** The build that has to finish before this index, or the table itself, can be listed. */
+  buildOf(table: TableSchema, index: IndexSchema | undefined): Build | undefined {
+    const build = this.#builds.get(table);
+    return (index === undefined ? build?.hasPlaceholders : build?.indexes.includes(index)) ? build : undefined;
+  }
+
+  /** Runs the builds in slices, until they have ended or are no longer needed. Resolves with the first failure. */
+  async build(): Promise<Build['failure']> {
+    const { hosts } = this.#owner;
+    const host = hosts.first;
+    const pace = pacer(host?.clock);
+    this.#isRunning = true;
+    while (!this.#isClosed && hosts.first === host) {
+      const builds = [...this.#builds.values()].filter(({ failure }) => failure === undefined);
+      const next = builds.find(({ waiting }) => waiting.length > 0) ?? builds[0];
+      if (next === undefined) break;
+      const pause = this.#advance(next, pace);
+      if (pause !== undefined) await pause;
+    }
+    this.#isRunning = false;
+    for (const build of this.#builds.values()) for (const resume of build.waiting.splice(0)) resume();
+    return [...this.#builds.values()].find(({ failure }) => failure !== undefined)?.failure;
+  }
+
+  /** Does the rest of a build in one step, for a caller that has not waited. */
+  finish(build: Build): void {
+    if (build.failure === undefined) void this.#advance(build, () => undefined);
+    if (build.failure !== undefined) throw build.failure.error;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #advance(build: Build, pace: () => Promise<void> | undefined): Promise<void> | undefined {
+    const { indexes, table, waiting } = build;
+    const placeholders: string[] = [];
+    try {
+      for (const { key: id, state } of this.rows.range(build.nextId, boundsOf(table).high)) {
+        if (state === undefined) placeholders.push(id);
+        for (const index of indexes) {
+          const position = this.schema.positionOf(index, id, state);
+          if (position !== undefined) this.#indexes.get(index)!.put(position, id);
+        }
+        const pause = pace();
+        if (pause === undefined) continue;
+        build.nextId = justAfter(id);
+        return pause;
+      }
+      this.#builds.delete(table);
+    } catch (error) {
+      build.failure = { error };
+      const message = `cannot build the indexes of ${table.name}: ${describeThrown(error)}; a command that needs them will stop this node, so deploy a release that accepts this row`;
+      this.#owner.hosts.first?.indexFailed?.(table.name, message);
+    } finally {
+      for (const id of placeholders) this.rows.delete(id);
+    }
+    for (const resume of waiting.splice(0)) resume();
+    return undefined;
+  }
+}

@@ -1,0 +1,72 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { checkInteger, checkObject, checkOptional } from '../../util/check-arguments.js';
+import { decodeCursor, encodePart, encodeParts, justAfter, LAST } from './positions.js';
+import { idOf } from './rows.js';
+import type { IndexSchema, TableSchema } from './schema.js';
+import type { ListOptions } from './types.js';
+
+const MAX_PAGE_ROWS = 10_000;
+
+export interface Bounds {
+  readonly low: string;
+  /** Exclusive. */
+  readonly high: string;
+}
+
+/** The positions that one call of `list` covers. */
+export interface Range extends Bounds {
+  readonly index: IndexSchema | undefined;
+  /** The name of the table, or the path of the index. */
+  readonly order: string;
+  readonly scope: string;
+  readonly reverse: boolean;
+  readonly limit: number;
+}
+
+/** '0' is the character after '/'. */
+export const boundsOf = ({ name }: TableSchema): Bounds => ({ low: idOf(name, ''), high: `${name}0` });
+
+/** Subscriptions are filed by the first part that they match, so a write need not look at those of other users. */
+export const scopeOf = (order: string, firstPart: string = ''): string => `/${order}/${firstPart}`;
+
+export function rangeOf(table: TableSchema, options: ListOptions): Range {
+  checkObject('options of list', options);
+  const { index: name, match = [], from, before, after, reverse = false, limit, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined)
+    throw new InvalidArgumentError(
+      `unknown option ${unknown}: list takes index, match, from, before, after, reverse and limit`,
+    );
+  checkInteger('limit', limit, 1, MAX_PAGE_ROWS);
+  checkOptional('after', after, 'string');
+  checkOptional('reverse', reverse, 'boolean');
+  const index = table.indexes.find((each) => each.name === name);
+  const parts = encodeParts('match', match);
+  if (index === undefined && name !== undefined)
+    throw new InvalidArgumentError(`the table ${table.name} has no index ${name}`);
+  if (index === undefined && parts.length > 0)
+    throw new InvalidArgumentError('match requires an index; to list a range of keys, use from and before');
+
+  const order = index?.path ?? table.name;
+  let { low, high } = index === undefined ? keyBounds(table, from, before) : indexBounds(parts.join(''), from, before);
+  if (after !== undefined) {
+    const last = decodeCursor(order, after);
+    if (reverse && last < high) high = last;
+    if (!reverse && last >= low) low = justAfter(last);
+  }
+  return { index, order, scope: scopeOf(order, parts[0]), low, high, reverse, limit };
+}
+
+function keyBounds(table: TableSchema, from: unknown, before: unknown): Bounds {
+  checkOptional('from', from, 'string');
+  checkOptional('before', before, 'string');
+  const { low, high } = boundsOf(table);
+  return { low: low + ((from as string | undefined) ?? ''), high: typeof before === 'string' ? low + before : high };
+}
+
+function indexBounds(prefix: string, from: unknown, before: unknown): Bounds {
+  return {
+    low: prefix + (from === undefined ? '' : encodePart('from', from)),
+    high: prefix + (before === undefined ? LAST : encodePart('before', before)),
+  };
+}

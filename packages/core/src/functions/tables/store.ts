@@ -1,0 +1,111 @@
+import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
+import { deepCopy } from '../../serializer/deep-copy.js';
+import { requireSync } from '../../util/callbacks.js';
+import { runCommand, runQuery } from '../calls.js';
+import type { CallKind } from '../calls.js';
+import { readObjects, writeObjects } from '../keyed/snapshot.js';
+import { hashOf } from '../keyed/store.js';
+import { ObjectTable } from '../keyed/table.js';
+import type { Row } from '../keyed/table.js';
+import type { Model, Store, StoreOwner } from '../model.js';
+import { IndexedRows } from './indexed-rows.js';
+import type { Rows, Write } from './indexed-rows.js';
+import { tableOf } from './rows.js';
+import { Transaction } from './transaction.js';
+
+interface TableStore extends Store {
+  contents(): IndexedRows;
+}
+
+/** The state of `defineTables`. */
+export function openTableStore(model: Model, owner: StoreOwner): TableStore {
+  const { changes, hosts, time } = owner;
+  const { format } = model;
+  const { canonical } = format;
+  const schema = model.schema!;
+  const context = Object.freeze({
+    get now() {
+      return time!.now;
+    },
+  });
+  let contents = new IndexedRows(schema, new ObjectTable(), owner);
+
+  const call = (transaction: Transaction, kind: CallKind, name: string, args: readonly unknown[]): unknown =>
+    transaction.run((db) =>
+      requireSync(model[kind][name]!.call(kind === 'commands' ? context : undefined, db, ...args), name),
+    );
+  const stream = (encode: (row: object) => Uint8Array): AsyncIterable<Uint8Array> =>
+    writeObjects(
+      'defineTables',
+      contents.rows.scan(({ state }) => state && encode(state)),
+      hosts.first?.clock,
+    );
+  const snapshot = (): AsyncIterable<Uint8Array> => stream((row) => format.encode(row, 'row'));
+
+  return {
+    contents: () => contents,
+    execute(name, args) {
+      const transaction = new Transaction(contents, { isCommand: true });
+      let writes: Write[] = [];
+      const command = (): unknown => {
+        const result = call(transaction, 'commands', name, args);
+        writes = transaction.prepare();
+        return result;
+      };
+      const result = runCommand(format, name, command, () => undefined);
+      if (transaction.failure !== undefined) throw transaction.failure.error;
+      if (!(result instanceof CommandRejectedError)) for (const write of writes) contents.write(write);
+      return result;
+    },
+    query(name, args) {
+      const transaction = new Transaction(contents, { isCommand: false, reads: changes.startReads?.() });
+      const result = runQuery(format, name, undefined, () => call(transaction, 'queries', name, args));
+      if (transaction.failure !== undefined) throw transaction.failure.error;
+      return result;
+    },
+    isBuilding: () => contents.isBuilding,
+    waitOf(kind, name, args) {
+      const trial = new Transaction(contents, { isCommand: kind === 'commands', isTrial: true });
+      try {
+        // The real call must get the arguments unchanged.
+        call(trial, kind, name, deepCopy(args, new Map()));
+      } catch {
+        // The real call reports its own error.
+      }
+      const build = trial.neededBuild;
+      return build && new Promise((resolve) => void build.waiting.push(resolve));
+    },
+    snapshot,
+    // A command has already encoded or copied each row in one step.
+    limitedSnapshot: snapshot,
+    async restore(chunks) {
+      const rows: Rows = new ObjectTable();
+      await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes) => {
+        if (schema.tableOf(id) === undefined)
+          throw new InvalidArgumentError(
+            `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks; to remove a table, add a version that drops it`,
+          );
+        rows.put(id, format.decode(bytes) as object);
+      });
+      contents = new IndexedRows(schema, rows, owner);
+      const failure = await contents.build();
+      if (failure !== undefined) throw failure.error;
+    },
+    digest: canonical && (() => hashOf(stream(canonical))),
+    // All members store copies, so equal rows never differ in what they share.
+    valueDigest: undefined,
+    pause: () => undefined,
+    get: (id) => contents.get(id) && contents.rows.get(id),
+    items: () => contents.rows.rows(),
+    async copy(id) {
+      const row = contents.get(id);
+      return row && schema.rows.copy(row);
+    },
+    close: () => contents.close(),
+    adopt(items, { before, from }) {
+      const origin = before.schema ? (from as TableStore).contents() : before.isKeyed ? 'objects' : undefined;
+      contents = new IndexedRows(schema, new ObjectTable(items as Row<object | undefined>[]), owner, origin);
+      void contents.build();
+    },
+  };
+}
