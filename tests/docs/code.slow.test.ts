@@ -153,12 +153,26 @@ it('the compiler explains an invalid version in one sentence', async () => {
     'the query n has other arguments than in previous: give it a new name':
       'initial: { n: 0 }, commands: {}, queries: { n: (state, unit: string) => state.n }',
   };
+  const tableMistakes = {
+    'previous has no tables: add split': 'previous, tables: { a }',
+    'the table a has changed since previous: add it to migrate': 'previous: v1, tables: { a: table<{ m: number }>() }',
+    "the table a was removed: set migrate.a to 'drop'": 'previous: v1, tables: {}',
+  };
   const lines = [
-    "import { defineObjects, defineStateMachine } from 'raft-for-typescript/core';",
+    "import { defineObjects, defineStateMachine, defineTables, table } from 'raft-for-typescript/core';",
     'const previous = defineStateMachine({ initial: { n: 0 }, commands: { add: (state, by: number) => (state.n += by) }, queries: { n: (state) => state.n } });',
     ...Object.values(mistakes).map((fields) => `defineStateMachine({ version: 1, previous, ${fields} });`),
     'defineObjects({ version: 1, previous, initial: { n: 0 }, commands: {}, queries: {} });',
     'defineStateMachine({ initial: {}, commands: { time() { return this.now; } }, queries: {} });',
+    "const a = table<{ n: number }>().index('byN', (row, key) => [row.n, key]);",
+    'const v1 = defineTables({ version: 1, tables: { a }, commands: {}, queries: {} });',
+    ...Object.values(tableMistakes).map(
+      (fields) => `defineTables({ version: 2, ${fields}, commands: {}, queries: {} });`,
+    ),
+    ...["index: 'byM'", "index: 'byN', match: ['1']", "index: 'byN', match: [1], from: 2", 'from: 2'].map(
+      (options) =>
+        `defineTables({ version: 1, tables: { a }, commands: {}, queries: { q: (db) => db.a.list({ ${options}, limit: 1 }) } });`,
+    ),
   ];
   // This folder is skipped by the project of the guides, but resolves its imports in the same way.
   await save('guides/node_modules/.mistakes/index.mts', lines.join('\n'));
@@ -177,6 +191,13 @@ it('the compiler explains an invalid version in one sentence', async () => {
       (text) => `Type '1' is not assignable to type '1 & Mistake<"${text}">'.`,
     ),
     "Property 'now' does not exist on type 'DefinitionWithoutVersion'.",
+    ...Object.keys(tableMistakes).map(
+      (text) => `Type 'number' is not assignable to type 'number & Mistake<"${text}">'.`,
+    ),
+    `Type '"byM"' is not assignable to type '"byN"'.`,
+    "Type 'string' is not assignable to type 'number'.",
+    "Type 'number' is not assignable to type 'string'.",
+    "Type 'number' is not assignable to type 'string'.",
   ]);
 });
 

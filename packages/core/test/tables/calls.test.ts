@@ -1,0 +1,218 @@
+import { buffer } from 'node:stream/consumers';
+import { afterEach, describe, expect, test } from 'vitest';
+import { defineObjects, defineStateMachine, structuredCodec, table } from '../../src/index.js';
+import type { StateMachine } from '../../src/index.js';
+import { startTickets } from '../node/support/tickets.js';
+import type { Tickets } from '../node/support/tickets.js';
+import { keysOf, script, scripted } from './support.js';
+import type { Db, Row } from './support.js';
+
+let t: Tickets;
+let machine: StateMachine;
+afterEach(() => t.cluster.end());
+
+const tables = { a: table<Row>().index('n', (row) => [row.n]), b: table() };
+const write = (code: (db: Db) => unknown) => t.propose('1', ...script(code));
+const read = (code: (db: Db) => unknown) => t.read('1', ...script(code));
+const times = <T>(length: number, each: (n: number) => T) => Array.from({ length }, (_, n) => each(n));
+
+async function start(definition = {}, wrap = (inner: StateMachine): object => inner): Promise<void> {
+  const release = scripted({ tables, ...definition });
+  t = await startTickets(() => wrap((machine = release() as StateMachine)), ['1']);
+  await write((db) => db.a.set('x', { n: 1 }));
+}
+
+test.each<[string, (db: Db) => unknown]>([
+  ['refused', () => JSON.parse('refused')],
+  ['cannot store b["k"]: row.at is', (db) => void (db.b.set('k', {}).at = new Date(0))],
+  ['cannot store b["k"]: row.n is Infinity', (db) => db.b.set('k', { n: Infinity })],
+  ['more than 100 levels', (db) => db.b.set('k', JSON.parse('['.repeat(101) + ']'.repeat(101)))],
+  ['contains itself', (db) => void (db.b.set('k', {}).self = db.b.get('k'))],
+  ['cannot add a["k"] to the index n', (db) => db.a.set('k', {})],
+  ['invalid row b["k"]', (db) => db.b.set('k', undefined)],
+  ['invalid key of b', (db) => db.b.get(7 as never)],
+  ['the result of run is a function', () => () => {}],
+  ['returned a promise', () => Promise.resolve()],
+  ['invalid limit', (db) => db.a.list({} as never)],
+  ['unknown option offset', (db) => db.a.list({ limit: 1, offset: 1 } as never)],
+  ['the table a has no index m', (db) => db.a.list({ index: 'm', limit: 1 })],
+  ['match requires an index', (db) => db.a.list({ match: ['x'] as never, limit: 1 })],
+  ['invalid part of match', (db) => db.a.list({ index: 'n', match: [undefined as never], limit: 1 })],
+  ['invalid after', (db) => db.a.list({ after: 'x', limit: 1 })],
+  [
+    'page of a.n',
+    (db) => (db.a.set('y', { n: 0 }), db.a.list({ index: 'n', after: db.a.list({ limit: 1 }).next, limit: 1 })),
+  ],
+  ['more than 100000 rows', (db) => times(100_000, (n) => db.b.get(`${n}`))],
+  ['cannot call list this often', (db) => times(2001, (n) => (db.a.get(`${n}`), db.b.list({ limit: 1 })))],
+])('a command changes nothing if it fails with: %s', async (message, mistake) => {
+  await start();
+  const before = await read((db) => [db.a.list({ index: 'n', limit: 9 }), db.b.list({ limit: 9 })]);
+  await expect(write((db) => (db.a.get('x').n++, mistake(db)))).rejects.toMatchObject({
+    code: 'RAFT_COMMAND_REJECTED',
+    message: expect.stringContaining(message),
+  });
+  expect(await read((db) => [db.a.list({ index: 'n', limit: 9 }), db.b.list({ limit: 9 })])).toEqual(before);
+});
+
+test('no code can reach a stored row', async () => {
+  const constant = { n: 5, list: [0] };
+  const greedy = (row: Row) => (row.list?.pop(), undefined);
+  await start({ tables: { a: table<Row>().index('n', greedy) }, alarms: { a: { at: greedy, run() {} } } });
+  let kept!: { db: Db; row: Row };
+  await write((db) => (kept = { db, row: db.a.set('x', constant) }).row.list.push(1));
+  kept.row.list.push(2);
+  await read((db) => db.a.get('x').list.push(3));
+  await t.clock.advance(100);
+  await expect(write(() => kept.db.a.delete('x'))).rejects.toThrow('cannot use db after');
+  await expect(read((db) => db.a.delete('x'))).rejects.toThrow('a query must not change the table a');
+  expect([await read((db) => db.a.get('x').list), constant.list]).toEqual([[0, 1], [0]]);
+});
+
+test.each<[string, unknown, (value: Row) => unknown]>([
+  ['Map', new Map([['k', { n: 1 }]]), (map) => map.get('k').n++],
+  ['Set', new Set([1]), (set) => set.add(2)],
+  ['Date', new Date(0), (date) => date.setTime(1)],
+  ['bytes', Uint8Array.of(1), (bytes) => bytes[0]++],
+])('a change inside a %s is stored', async (_, value, change) => {
+  await start({ codec: structuredCodec() });
+  await write((db) => db.b.set('k', { value }));
+  await write((db) => change(db.b.get('k').value));
+  change(value);
+  expect(await read((db) => db.b.get('k').value)).toEqual(value);
+});
+
+test('a custom codec that loses a value rejects the command', async () => {
+  const encode = (value: unknown) => Buffer.from(JSON.stringify(value));
+  await start({ codec: { encode, decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) } });
+  await expect(write((db) => db.b.set('k', { tags: new Set([1]) }))).rejects.toThrow('cannot store b["k"]');
+});
+
+test('a command that alternates lists and inserts indexes each row only twice', async () => {
+  let calls = 0;
+  await start({ tables: { a: table<Row>().index('n', (row) => (calls++, [row.n])) } });
+  calls = 0;
+  await write((db) =>
+    times(200, (n) => (db.a.list({ index: 'n', match: [-n], limit: 1 }), db.a.set(`${n}`, { n: -n }))),
+  );
+  expect(calls).toBeLessThanOrEqual(400);
+});
+
+test('an index that depends on an outside value is reported, and lists no deleted row', async () => {
+  let offset = 0;
+  await start({ tables: { a: table<Row>().index('n', (row) => [row.n + offset]) } });
+  offset++;
+  await write((db) => db.a.delete('x'));
+  expect(await read((db) => db.a.list({ index: 'n', limit: 9 }))).toEqual({ items: [] });
+  expect(t.logged('index_failed')).toMatchObject([{ message: expect.stringContaining('a.n has given two values') }]);
+});
+
+test('calls can end in undefined arguments, and cursors and snapshots have fixed formats', async () => {
+  await start();
+  await t.propose('1', ...script((db) => db.a.set('y', { n: 2 })), undefined);
+  expect(Buffer.from(machine.queryCodec!.encode(['run', 0, undefined] as never)).toString()).toBe('["run",0]');
+  const next = await read((db) => db.a.list({ index: 'n', limit: 1 }).next);
+  expect(next).toBe(Buffer.from(JSON.stringify(['a.n', 'n\u00bf\u00f0\0\0\0\0\0\0!x'])).toString('base64url'));
+  expect(String(await buffer(machine.snapshot()))).toContain(
+    '\0["\\u0000defineTables snapshot, format 1"\n,["a/x",7],\n{"n":1},["a/y",7],\n{"n":2}]\n',
+  );
+});
+
+describe('a snapshot', () => {
+  test('is not affected by later writes, and lists span its pages', async () => {
+    await start();
+    await write((db) => void times(700, (n) => db.a.set(`${n}`, { n: n + 2, text: 'x'.repeat(1000) })));
+    const keys = ['x', ...times(700, String)];
+    for (const reverse of [false, true])
+      expect(await read((db) => keysOf(db.a.list({ index: 'n', reverse, limit: 999 })))).toEqual(
+        reverse ? keys.toReversed() : keys,
+      );
+    const [quiet, busy] = [await buffer(machine.snapshot()), [] as Uint8Array[]];
+    for await (const chunk of machine.snapshot()) {
+      if (busy.push(chunk) === 1) await write((db) => [db.a.delete('99'), db.a.get('55').n++, db.b.set('k', {})]);
+    }
+    expect([busy.length > 1, Buffer.concat(busy).equals(quiet)]).toEqual([true, true]);
+  });
+
+  const plain = { version: 1, initial: {}, commands: {}, queries: {} };
+
+  test.each([
+    ['this node uses defineObjects', defineObjects(plain)],
+    ['it was written by defineTables', defineStateMachine(plain)],
+    ['it has the table a, which this definition lacks', scripted({ tables: { b: table() } })],
+    ['cannot add a["x"] to the index m', scripted({ tables: { a: table<Row>().index('m', (row) => [row.m]) } })],
+  ])('is refused if %s', async (message, release) => {
+    await start();
+    await expect(t.restart('1', release)).rejects.toThrow(message);
+  });
+
+  test.each([defineObjects(plain), defineStateMachine(plain)])('of another API is refused (%#)', async (release) => {
+    t = await startTickets(release, ['1']);
+    await t.clock.advance(2000);
+    await expect(t.restart('1', scripted({ tables }))).rejects.toThrow('defineTables');
+  });
+});
+
+describe('a subscription', () => {
+  test('reruns only for the rows that it has read, and the ranges that it has listed', async () => {
+    await start();
+    await write((db) => times(9, (n) => db.a.set(`k${n}`, { n: 10 * n })));
+    const runs: string[] = [];
+    const queries = {
+      row: (db: Db) => db.a.get('k8'),
+      page: (db: Db) => db.a.list({ index: 'n', from: 10, limit: 2 }),
+      keys: (db: Db) => db.a.list({ from: 'm', before: 'n', limit: 2 }),
+    };
+    for (const [name, query] of Object.entries(queries))
+      t.node('1').subscribe(
+        script((db) => (runs.push(name), query(db))),
+        () => {},
+      );
+    await t.clock.advance(100);
+    const steps: [(db: Db) => unknown, string[]][] = [
+      [(db) => db.a.get('k8').n++, ['row']],
+      [(db) => [db.a.get('k1'), db.a.set('k8', { n: 81 })], []],
+      [(db) => [db.a.set('l', { n: 9 }), db.a.set('n', { n: 31 }), db.b.set('m', {})], []],
+      [(db) => db.a.set('m', { n: 15 }), ['keys', 'page']],
+      [(db) => (db.a.get('k1').note = ''), ['page']],
+      [(db) => db.a.delete('k3'), []],
+    ];
+    for (const [command, expected] of steps) {
+      runs.length = 0;
+      await write(command);
+      expect(runs.toSorted()).toEqual(expected);
+    }
+  });
+
+  test('reruns after every write if a wrapper replaces query', async () => {
+    let count = 0;
+    await start({}, (inner) => ({ ...inner, query: (call: never) => [inner.query(call), count++] }));
+    t.node('1').subscribe(
+      script((db) => db.a.get('x')),
+      () => {},
+    );
+    await t.clock.advance(100);
+    await write((db) => db.b.set('k', {}));
+    expect(count).toBe(2);
+  });
+});
+
+test('an alarm that throws changes nothing, and does not delay other rows', async () => {
+  function run(db: Db, row: Row, key: string): void {
+    db.a.get('x').n++;
+    delete row.at;
+    db.a.get(key).n++;
+  }
+  await start({ alarms: { b: { at: (row: Row) => row.at, run } } });
+  const at = t.wallNow() + 500;
+  await write((db) => [db.b.set('bad', { at }), db.b.set('x', { at })]);
+  await t.propose('1', '$alarm', 'b/x');
+  expect(await read((db) => db.a.get('x').n)).toBe(1);
+  await t.clock.advance(2000);
+  expect([await read((db) => db.a.get('x').n), t.node('1').status().stateMachineVersion?.failingAlarms]).toEqual([
+    3, 1,
+  ]);
+  await write((db) => db.a.set('bad', { n: 0 }));
+  await t.clock.advance(4000);
+  expect(await read((db) => db.a.get('x').n)).toBe(4);
+});
