@@ -1,24 +1,25 @@
 import { join } from 'node:path';
 import { againstFlag, checkoutsOf } from './harness/compare.mjs';
 import { count, someOf } from './harness/flags.mjs';
-import { freeAddresses, kill, startWorker } from './harness/processes.mjs';
+import { freeAddresses, importFrom, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
 
 /** @typedef {import('./workers/large-state-member.mjs').Commands} Commands */
 
 export const description = `Measures a large state in joinCluster, with three processes, directories and default election timeouts.
-defineStateMachine keeps all records in one object, and defineObjects has an object for each.
+defineStateMachine keeps all records in one object, defineObjects has an object for each, and defineTables has a row for each,
+with two indexes.
 
 Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check. A fourth process
 then joins, is killed, and restarts. Each of its starts lasts until it has completed a write. The longest block of an event
 loop, the longest wait of a command and the peak memory so far are measured in the first three.
-Commands have a long timeout, so that the whole wait is measured.
+With tables, commands have the default timeout. The others have a long one, so that the whole wait is measured.
 
 Fails if this build has an election, or if one of its commands or operations fails.`;
 
 export const flags = {
   against: againstFlag,
-  machines: someOf(['defineStateMachine', 'defineObjects'], 'state machines'),
+  machines: someOf(['defineStateMachine', 'defineObjects', 'defineTables'], 'state machines'),
   records: count(300_000, 'records of about 80 bytes'),
   rate: count(60, 'commands per second in total'),
 };
@@ -33,6 +34,7 @@ export async function run(values, directory) {
   const results = [];
   for (const [at, [build, checkout]] of [...checkoutsOf(values.against, directory)].entries()) {
     for (const machine of values.machines) {
+      if (!(machine in (await importFrom('@raft/core', checkout)))) continue;
       const rows = await measureCluster(values, { checkout, machine }, join(directory, `${machine}-${at}`));
       results.push(...rows.map((row) => ({ build, machine, ...row })));
     }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { againstFlag, checkoutsOf, pairedRatios, rotated } from './harness/compare.mjs';
 import { count, counts, positive, someOf, toggle } from './harness/flags.mjs';
 import { buildHashicorp, startHashicorp } from './harness/hashicorp.mjs';
-import { freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
+import { freeAddresses, importFrom, kill, startWorker, waitFor } from './harness/processes.mjs';
 import { median, medianAndRange } from './harness/report.mjs';
 import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
 import { measure } from './table.mjs';
@@ -28,7 +28,7 @@ The clusters alternate, and ratios are computed per round. For a first look, use
 export const flags = {
   against: againstFlag,
   hashicorp: toggle("compare with hashicorp/raft from Debian's Go packages"),
-  machines: someOf(['bytes', 'defineStateMachine', 'defineObjects'], 'state machines'),
+  machines: someOf(['bytes', 'defineStateMachine', 'defineObjects', 'defineTables'], 'state machines'),
   transports: someOf(['tcp', 'grpc'], 'transports'),
   roles: someOf(['leader', 'follower'], 'where the callers run'),
   operations: someOf(['writes', 'reads'], 'operations'),
@@ -44,7 +44,7 @@ export const flags = {
  * @param {string} directory
  */
 export async function run(values, directory) {
-  const subjects = subjectsOf(values, directory);
+  const subjects = await subjectsOf(values, directory);
   /** @type {Result[]} */
   const results = [];
   for (let round = 1; round <= values.rounds; round++) {
@@ -61,7 +61,7 @@ export async function run(values, directory) {
 }
 
 /** @type {(values: Values, directory: string) => Subject[]} */
-function subjectsOf(values, directory) {
+async function subjectsOf(values, directory) {
   const binary = values.hashicorp ? buildHashicorp(directory) : undefined;
   const checkouts = checkoutsOf(values.against, directory);
   /** @type {Subject[]} */
@@ -69,6 +69,7 @@ function subjectsOf(values, directory) {
   for (const transport of values.transports) {
     for (const machine of values.machines) {
       for (const [build, checkout] of checkouts) {
+        if (machine !== 'bytes' && !(machine in (await importFrom('@raft/core', checkout)))) continue;
         const labels = { machine, transport, build };
         subjects.push({ labels, start: (options) => startMember({ ...options, machine, transport, checkout }) });
       }

@@ -18,7 +18,7 @@ import { describeMachine, formatReport } from './harness/report.mjs';
 
 const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
-  library: 'writes and reads of defineStateMachine, defineObjects and raw bytes, compared with hashicorp/raft',
+  library: 'writes and reads of the three kinds of definitions and raw bytes, compared with hashicorp/raft',
   coordination: 'lock handoffs, compared with etcd and Redis',
   web: 'requests per second of Express with sessions and a rate limit, compared with Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',

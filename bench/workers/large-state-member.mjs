@@ -7,7 +7,7 @@ import { importFrom } from '../harness/processes.mjs';
 /** @type {{ checkout: string, machine: keyof typeof workloads, records: number, discover: string[], listen: string, directory: string }} */
 const { checkout, machine, records, ...options } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
-const { defineObjects, defineStateMachine } = await importFrom('@raft/core', checkout);
+const { defineObjects, defineStateMachine, defineTables, table } = await importFrom('@raft/core', checkout);
 /** @type {typeof import('@raft/embedded')} */
 const { joinCluster } = await importFrom('@raft/embedded', checkout);
 
@@ -53,6 +53,25 @@ const workloads = {
       );
     const write = () => app.propose(['visit', `user-${Math.floor(Math.random() * records)}`], patient);
     return { node, ready, add, write };
+  },
+  async defineTables() {
+    /** @type {import('@raft/core').Table<ReturnType<typeof userOf>>} */
+    const users = table();
+    const stateMachine = defineTables({
+      version: 1,
+      tables: { users: users.index('byName', ({ name }) => [name]).index('byBalance', ({ balance }) => [balance]) },
+      commands: {
+        add(db, /** @type {number} */ from, /** @type {number} */ to) {
+          for (let id = from; id < to; id++) db.users.set(`user-${id}`, userOf(id));
+        },
+        visit: (db, /** @type {number} */ id) => ++(db.users.get(`user-${id}`) ?? userOf(id)).balance,
+      },
+      queries: {},
+    });
+    const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
+    /** @type {AddRecords} */
+    const add = (from, to) => app.propose(['add', from, to], patient);
+    return { node, ready, add, write: () => app.propose(['visit', Math.floor(Math.random() * records)]) };
   },
 };
 

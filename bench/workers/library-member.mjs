@@ -6,7 +6,7 @@ import { runClosedLoop, value } from './closed-loop.mjs';
 /** @type {{ bootstrap: Record<string, string> } & Record<'id' | 'directory' | 'checkout' | 'machine' | 'transport', string>} */
 const { id, bootstrap, directory, checkout, machine, transport } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
-const { defineObjects, defineStateMachine, startNode } = await importFrom('@raft/core', checkout);
+const { defineObjects, defineStateMachine, defineTables, startNode, table } = await importFrom('@raft/core', checkout);
 const { fileStorage } = await importFrom('@raft/storage-file', checkout);
 const transports = await importFrom(`@raft/transport-${transport}`, checkout);
 const options = { id, bootstrap, storage: fileStorage({ directory }), transport: transports[`${transport}Transport`] };
@@ -75,6 +75,22 @@ const machines = {
       initial: { order: /** @type {Order | null} */ (null) },
       commands: { put: (state, /** @type {Order} */ order) => void (state.order = order) },
       queries: { get: (state) => state.order },
+    });
+    const node = await startNode({ ...options, stateMachine: orders() });
+    return { node, write: (key) => node.propose(['put', key, orderOf(key)]), read: (key) => node.read(['get', key]) };
+  },
+  async defineTables() {
+    const orders = defineTables({
+      version: 1,
+      tables: { orders: table() },
+      commands: {
+        put(db, /** @type {string} */ key, /** @type {Order} */ order) {
+          // Tables skip a write that changes nothing, which would flatter them here.
+          order.total = this.now;
+          db.orders.set(key, order);
+        },
+      },
+      queries: { get: (db, /** @type {string} */ key) => db.orders.get(key) },
     });
     const node = await startNode({ ...options, stateMachine: orders() });
     return { node, write: (key) => node.propose(['put', key, orderOf(key)]), read: (key) => node.read(['get', key]) };
