@@ -1,6 +1,8 @@
-import { defineStateMachine } from '@raft/core';
+import { defineTables, table } from '@raft/core';
+import type { Database } from '@raft/core';
 import { jobs as v0 } from './jobs.v0.ts';
 
+const MAX_JOBS = 100_000;
 const MAX_ATTEMPTS = 3;
 
 export interface Job {
@@ -12,58 +14,64 @@ export interface Job {
   until?: number;
 }
 
-interface State {
-  lastId: number;
-  jobs: Job[];
-  /** The latest tasks that were given up. */
-  failed: string[];
-}
+const tables = {
+  jobs: table<Job>().index('unassigned', (job) => job.until === undefined && [job.id]),
+  /** One row. `failed` has the latest tasks that were given up. */
+  totals: table<{ lastId: number; waiting: number; failed: string[] }>(),
+};
 
-const initial: State = { lastId: 0, jobs: [], failed: [] };
+const totalsOf = (db: Database<typeof tables>) =>
+  db.totals.get('') ?? db.totals.set('', { lastId: 0, waiting: 0, failed: [] });
 
-/** Version 1 uses the leader's clock instead of each worker's, and gives up a job after three attempts. */
-export const jobs = defineStateMachine({
+/** Version 1 has a row per job, uses the leader's clock instead of each worker's, and gives up a job after three attempts. */
+export const jobs = defineTables({
   version: 1,
   previous: v0,
-  initial,
-  migrate: (old) => ({
-    lastId: old.lastId,
-    jobs: old.jobs.map(({ retryAt, ...job }) => (retryAt === 0 ? job : { ...job, until: retryAt })),
-    failed: [],
+  tables,
+  split: (old) => ({
+    jobs: old.jobs.map(({ retryAt, ...job }) => [`${job.id}`, retryAt === 0 ? job : { ...job, until: retryAt }]),
+    totals: [['', { lastId: old.lastId, waiting: old.jobs.length, failed: [] }]],
   }),
   commands: {
-    add(state, task: string): number {
-      if (state.jobs.length >= 10_000)
-        throw Object.assign(new Error('the queue is full (10,000 jobs); retry later'), { code: 'QUEUE_FULL' });
-      state.jobs.push({ id: ++state.lastId, task, attempt: 0 });
-      return state.lastId;
+    add(db, task: string): number {
+      const totals = totalsOf(db);
+      // Throwing also undoes the increment.
+      if (++totals.waiting > MAX_JOBS)
+        throw Object.assign(new Error(`the queue is full (${MAX_JOBS} jobs); retry later`), { code: 'QUEUE_FULL' });
+      const id = ++totals.lastId;
+      db.jobs.set(`${id}`, { id, task, attempt: 0 });
+      return id;
     },
     /** Assigns the oldest job that has no worker. It replaces `take`, which had other arguments. */
-    claim(state, timeoutMs: number): Job | null {
-      const job = state.jobs.find(({ until }) => until === undefined);
+    claim(db, timeoutMs: number): Job | null {
+      const job = db.jobs.list({ index: 'unassigned', limit: 1 }).items[0]?.row;
       if (job === undefined) return null;
       job.attempt += 1;
       job.until = this.now + timeoutMs;
       return job;
     },
     /** Returns false if the worker was too slow, and the job was reassigned, given up or already finished. */
-    finish(state, id: number, attempt: number): boolean {
-      const at = state.jobs.findIndex((job) => job.id === id && job.attempt === attempt);
-      if (at >= 0) state.jobs.splice(at, 1);
-      return at >= 0;
+    finish(db, id: number, attempt: number): boolean {
+      if (db.jobs.get(`${id}`)?.attempt !== attempt) return false;
+      totalsOf(db).waiting--;
+      return db.jobs.delete(`${id}`);
     },
   },
   queries: {
-    waiting: (state) => state.jobs.length,
-    failed: (state) => state.failed,
+    waiting: (db) => db.totals.get('')?.waiting ?? 0,
+    failed: (db) => db.totals.get('')?.failed ?? [],
   },
-  alarm: {
-    at: (state) => Math.min(...state.jobs.map(({ until }) => until ?? Infinity)),
-    run(state) {
-      for (const job of state.jobs) if (job.until !== undefined && job.until <= this.now) delete job.until;
-      const hasFailed = (job: Job): boolean => job.until === undefined && job.attempt >= MAX_ATTEMPTS;
-      state.failed = [...state.failed, ...state.jobs.filter(hasFailed).map(({ task }) => task)].slice(-100);
-      state.jobs = state.jobs.filter((job) => !hasFailed(job));
+  alarms: {
+    jobs: {
+      at: (job) => job.until,
+      run(db, job, key) {
+        delete job.until;
+        if (job.attempt < MAX_ATTEMPTS) return;
+        db.jobs.delete(key);
+        const totals = totalsOf(db);
+        totals.waiting--;
+        totals.failed = [...totals.failed, job.task].slice(-100);
+      },
     },
   },
 });
