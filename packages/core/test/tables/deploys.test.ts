@@ -28,6 +28,8 @@ const held = { automatic: false, commands: { added() {} } };
 async function switchTo(version: number): Promise<void> {
   await t.clock.advance(2000);
   watch(t.node('1').propose(['added']));
+  await t.clock.turn();
+  watch(t.node('1').barrier());
   for (let turns = 0; turns < 100 && t.versions()[0] !== version; turns++) await t.clock.turn();
   expect(t.versions()).toEqual([version]);
 }

@@ -62,7 +62,7 @@ function copyTree<Value>(value: Value): Value {
   if (Array.isArray(value)) return value.map(copyTree) as Value;
   // Spreading keeps `__proto__` as an own property, so the assignment below sets that and not the prototype.
   const copy = { ...value } as Record<string, unknown>;
-  for (const key of Object.keys(copy)) if (isObject(copy[key])) copy[key] = copyTree(copy[key]);
+  for (const key in copy) if (isObject(copy[key]) && Object.hasOwn(copy, key)) copy[key] = copyTree(copy[key]);
   return (Object.getPrototypeOf(value) === null ? Object.setPrototypeOf(copy, null) : copy) as Value;
 }
 
@@ -74,20 +74,27 @@ export function isUnchanged(stored: unknown, value: unknown): boolean {
   if (!isObject(stored) || !isObject(value)) return Object.is(stored, value);
   const prototype: unknown = Object.getPrototypeOf(stored);
   if (prototype !== Object.getPrototypeOf(value)) return false;
-  if (prototype === Array.prototype) {
-    if ((stored as unknown[]).length !== (value as unknown[]).length) return false;
-  } else if (prototype !== Object.prototype && prototype !== null) {
+  if (prototype === Array.prototype) return hasSameElements(stored as unknown[], value as unknown[]);
+  if (prototype !== Object.prototype && prototype !== null) {
     if (isBytes(stored)) return hasSameBytes(stored, value as Uint8Array);
     if (!hasSameContents(stored, value, prototype)) return false;
   }
   const keys = Object.keys(stored);
-  const others = Object.keys(value);
-  if (keys.length !== others.length) return false;
-  for (let at = 0; at < keys.length; at++) {
-    const key = keys[at] as never;
-    if (key !== others[at] || !isUnchanged(stored[key], value[key])) return false;
+  let count = 0;
+  for (const key in value) {
+    if (key !== keys[count++] || !isUnchanged(stored[key as never], value[key as never])) return false;
   }
-  return true;
+  return count === keys.length;
+}
+
+function hasSameElements(stored: readonly unknown[], value: readonly unknown[]): boolean {
+  if (stored.length !== value.length) return false;
+  for (let at = 0; at < stored.length; at++) {
+    // A hole has to be told from undefined, which is rare enough to count as a change.
+    if (stored[at] === undefined || !isUnchanged(stored[at], value[at])) return false;
+  }
+  // This finds other properties, and is much faster than listing the keys.
+  return Object.values(value).length === value.length;
 }
 
 const hasSameBytes = (a: Uint8Array, b: Uint8Array): boolean =>
