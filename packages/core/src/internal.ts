@@ -64,5 +64,6 @@ export { warnOfBlock } from './util/blocked-loop.js';
 export type { LoopBlock } from './util/blocked-loop.js';
 export { isDiskStall } from './node/stall-watch.js';
 export { timeOf } from './consensus/extensions/log-time.js';
+export { commandOf } from './node/sessions/entries.js';
 export { commandVersionsOf } from './node/machine/versions.js';
 export { keptCodeOf, withKeptCode } from './util/kept-code.js';

@@ -41,8 +41,8 @@ function describe(salt: number, key: Buffer, value: Buffer): Description[] {
   if (key[0] === Kind.entry) {
     const index = keys.indexOf(key);
     const entry = decodeEntry(salt, key, index, value)?.entry;
-    const time = entry && entryNote(entry);
-    const fullNote = time === undefined ? note : `${note}, ${time}`;
+    const details = entry && entryNote(entry);
+    const fullNote = details === undefined ? note : `${note}, ${details}`;
     return [{ kind: 'entry', state: state(entry), index, term: entry?.term, type: entry?.type, note: fullNote }];
   }
   const { snapshot, number } = keys.chunkOf(key);
