@@ -146,6 +146,9 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../../packages/kv
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../../packages/service
       '@raft/storage-common':
         specifier: workspace:^
         version: link:../../packages/storage-common

@@ -5,7 +5,7 @@ import { oneLine, parseCommandLine, requireUtf8, wantsJson } from '@raft/cli/int
 import type { CommandLine, Environment } from '@raft/cli/internal';
 import { execute } from './commands/execute.js';
 import type { CommandContext } from './commands/execute.js';
-import { describeError, exitCodeOf, exitCodes } from './output/exit-codes.js';
+import { describeError, exitCodeOf, exitCodes, NotDoneError } from './output/exit-codes.js';
 import { wasStillMoving } from './connection/attempts.js';
 import { Connections } from './connection/connections.js';
 import type { Connection } from './connection/connections.js';
@@ -15,6 +15,7 @@ import { noSession, program, readRequest, warningsOf } from './flags/commands.js
 import type { Request, ServerRequest } from './flags/request.js';
 import { readToken } from './flags/token.js';
 import type { Result } from './output/result.js';
+import { queryHint } from './commands/query.js';
 import { explainNoLeader } from './commands/status.js';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
@@ -136,9 +137,10 @@ function readsStdin(request: Request): boolean {
 async function perform(
   request: ServerRequest,
   given: GivenOptions,
-  { client, cluster, attempts }: Connection,
+  connection: Connection,
   context: CommandContext,
 ): Promise<Result> {
+  const { client, cluster, attempts } = connection;
   const noteSilence = async (suffix = ''): Promise<void> => {
     if (attempts.hasOnlyFailed) context.note(`${await attempts.explain('')}${suffix}`);
   };
@@ -146,7 +148,7 @@ async function perform(
   const toleratesOutage = request.command === 'watch' && !given.isTimeoutGiven;
   const reminder = toleratesOutage ? setTimeout(() => void noteSilence('; still trying'), given.timeoutMs) : undefined;
   try {
-    const done = execute(request, client, { ...given, ...cluster }, context);
+    const done = execute(request, connection, { ...given, ...cluster }, context);
     const result = await Promise.race([done, attempts.allSpeakOther]);
     if (failsByServer.has(request.command)) {
       await Promise.race([attempts.checked(), attempts.allSpeakOther]);
@@ -157,6 +159,7 @@ async function perform(
     }
     return result;
   } catch (error) {
+    if (request.command === 'get' && error instanceof NotDoneError) error.message += await queryHint(connection);
     // Skip further diagnosis: the slow transfer explains the failure, and probes would queue behind it.
     if (error instanceof RaftError && wasStillMoving(error)) {
       error.message = error.message.replace('raise the timeout', 'increase --timeout');

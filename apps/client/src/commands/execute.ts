@@ -1,4 +1,3 @@
-import type { KvClient } from '@raft/kv';
 import { members, snapshot, status, transferLeader } from './administer.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
@@ -9,9 +8,11 @@ import { list } from './list.js';
 import { lock } from './lock.js';
 import type { LockContext } from './lock.js';
 import { locks } from './locks.js';
+import type { Connection } from '../connection/connections.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { ServerRequest } from '../flags/request.js';
 import type { Result } from '../output/result.js';
+import { query } from './query.js';
 import { transaction } from './transaction.js';
 import { watch } from './watch.js';
 import type { StreamContext } from './watch.js';
@@ -28,7 +29,7 @@ export interface CommandContext extends StreamContext, LockContext {
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(
   request: ServerRequest,
-  client: KvClient,
+  { client, app }: Connection,
   options: CommonOptions,
   context: CommandContext,
 ): Promise<Result> {
@@ -64,6 +65,8 @@ export async function execute(
       return list(request, client, options, context.stdout);
     case 'watch':
       return watch(request, client, options, context);
+    case 'query':
+      return query(request, app(), options);
     case 'backup':
       return (await import('../backup/save.js')).writeBackup(request, client, options, context);
     case 'export': {

@@ -89,6 +89,11 @@ export class Attempts implements Connector {
     };
   }
 
+  /** The servers whose last attempt succeeded. */
+  get responded(): ReadonlySet<Address> {
+    return this.#responded;
+  }
+
   /** Whether at least one server was tried and the last attempt on every server failed. */
   get hasOnlyFailed(): boolean {
     return this.#failures.size > 0 && this.#responded.size === 0;

@@ -1,5 +1,7 @@
 import { TimeoutError } from '@raft/core';
 import { KvClient } from '@raft/kv';
+import { connect } from '@raft/service';
+import type { Client, ClientOptions } from '@raft/service';
 import { describeOpenFile, openTlsFiles } from '@raft/cli';
 import { maxBatchEntries } from '../backup/batches.js';
 import type { GivenOptions } from '../flags/options.js';
@@ -10,8 +12,12 @@ import { findCluster, localCandidates, withCertificates } from './local-clusters
 import { connectorFor } from './transports.js';
 import type { Cluster } from './transports.js';
 
+export type AppClient = Pick<Client<never, never, Uint8Array, Uint8Array | undefined>, 'read' | 'close'>;
+
 export interface Connection {
   readonly client: KvClient;
+  /** Returns the client of the application's state machine. */
+  readonly app: () => AppClient;
   readonly cluster: Cluster;
   readonly attempts: Attempts;
 }
@@ -30,6 +36,7 @@ export interface ConnectOptions {
 /** Caches one cluster connection and reuses it for commands with the same connection options. */
 export class Connections {
   #current: (Connection & { readonly key: string; stopReloading(): void }) | undefined;
+  #app: AppClient | undefined;
 
   async open(options: ConnectOptions): Promise<Connection> {
     const { request, sessions, given, token, note } = options;
@@ -40,23 +47,27 @@ export class Connections {
     await this.close();
     const cluster = await clusterFor(options);
     const attempts = new Attempts(cluster, await connectorFor(cluster));
-    const client = new KvClient({
+    const common: ClientOptions = {
       peers: cluster.addresses,
       // The client calls `reloadToken` when a server rejects the token.
       connector: Object.assign(attempts, { reloadToken: tokenReloader(given.tokenFile, note) }),
       token,
       // Pass only an explicit timeout, because the client extends only its default timeout.
       timeoutMs: given.isTimeoutGiven ? given.timeoutMs : undefined,
+      logger: (_level, text) => note(text),
+    };
+    const client = new KvClient({
+      ...common,
       // The servers check their own limits.
       maxKeyBytes: 2 ** 16,
       maxValueBytes: 2 ** 21,
       maxInFlight,
       sessions,
-      logger: (_level, text) => note(text),
     });
+    const app = (): AppClient => (this.#app ??= connect({ ...common, stateMachine: {} }));
     // A watch may outlive its certificate.
     const stopReloading = cluster.tls?.watch((level, text) => void (level !== 'info' && note(text))) ?? (() => {});
-    this.#current = { key, client, cluster, attempts, stopReloading };
+    this.#current = { key, client, app, cluster, attempts, stopReloading };
     return this.#current;
   }
 
@@ -73,6 +84,8 @@ export class Connections {
   }
 
   #forget(): void {
+    this.#app?.close();
+    this.#app = undefined;
     this.#current?.stopReloading();
     this.#current = undefined;
   }

@@ -2,6 +2,7 @@ import type { ReadLevel } from '@raft/core';
 import type { ConfigureRequest } from './configure-request.js';
 import type { LeaseRequest, LockRequest } from './lock-request.js';
 import type { MembersRequest } from './members-request.js';
+import type { QueryRequest } from './query-request.js';
 
 /** A valid request of the command line. */
 export type Request =
@@ -25,6 +26,7 @@ export type Request =
   | { readonly command: 'expire'; readonly key: Uint8Array; readonly ttlMs: number }
   /** `-` is stdin. */
   | { readonly command: 'transaction'; readonly file: string }
+  | ({ readonly command: 'query'; readonly level: ReadLevel | undefined } & QueryRequest)
   | ({ readonly command: 'lease' } & LeaseRequest)
   | ({ readonly command: 'lock' } & LockRequest)
   | { readonly command: 'cas'; readonly key: Uint8Array; readonly expected: Expected; readonly value: ValueSource }

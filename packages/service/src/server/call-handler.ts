@@ -193,5 +193,8 @@ function resultDiscarded(): RaftError {
 function unsupported(payload: Uint8Array, routes: Routes): Error {
   const { body: name } = decodeMessage(kvV1.Request, payload, 'request');
   if (name === undefined) return new DecodeError('malformed request: unknown request type');
-  return new InvalidArgumentError(`this server does not support ${name} requests: it ${describeService(routes)}`);
+  const lack = name === 'read' ? 'has no application state machine to query, and ' : '';
+  return new InvalidArgumentError(
+    `this server does not support ${name} requests: it ${lack}${describeService(routes)}`,
+  );
 }

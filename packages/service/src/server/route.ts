@@ -65,6 +65,6 @@ export type Routes = Readonly<Record<string, Route>>;
 /** Tells a client that sent the wrong type of request which service has these routes. */
 export function describeService(routes: object): string {
   return 'propose' in routes
-    ? 'runs a custom state machine, not the key-value store; use connect() from @raft/service'
+    ? 'runs a custom state machine, not the key-value store; use connect() from @raft/service, or raft-client query'
     : 'runs the key-value store; use KvClient from @raft/kv';
 }

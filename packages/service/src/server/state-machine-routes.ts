@@ -35,7 +35,7 @@ export function readRoute(
 ): Route<ResponseBody> {
   function perform(body: Uint8Array, request: RouteOptions, givenLevel?: ReadLevel): Promise<ResponseBody> {
     const decoded = decodeMessage(kvV1.ReadRequest, body, 'read request');
-    const query = formats.query.decode(decoded.query);
+    const query = decodeQuery(decoded.query, formats.query);
     const level = givenLevel ?? readLevelFrom(decoded.level);
     if (!request.forward) context.role.checkHasLeader(level);
     return context
@@ -53,6 +53,15 @@ export function readRoute(
     // A local read suffices, because the first read met the read level.
     reread: (body, request) => perform(body, request, 'local'),
   };
+}
+
+function decodeQuery(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
+  try {
+    return format.decode(bytes);
+  } catch (error) {
+    (error as RaftError).message += '; if the state machine has a custom codec, use connect() with the same codec';
+    throw error;
+  }
 }
 
 export function rethrowReadError(error: unknown): never {
