@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { root } from '../repo/files.js';
 
 const page = `
-import { defineStateMachine, startNode } from '@raft/core';
+import { defineStateMachine, defineTables, startNode, table } from '@raft/core';
 import { encodeSet, KvStateMachine } from '@raft/kv';
 import { connect, nodeService } from '@raft/service';
 import { memoryStorage } from '@raft/storage-memory';
@@ -39,6 +39,27 @@ export async function serve() {
   return result;
 }
 
+export async function rank() {
+  const game = defineTables({
+    version: 1,
+    tables: { players: table().index('byScore', (player) => [player.score]) },
+    commands: { score: (db, name, score) => db.players.set(name, { score }) },
+    queries: { page: (db, after) => db.players.list({ index: 'byScore', after, limit: 1 }) },
+  });
+  const storage = memoryStorage();
+  const start = () =>
+    startNode({ id: '1', bootstrap: { 1: '1' }, transport: memoryNetwork().transport, storage, stateMachine: game() });
+  const old = await start();
+  await old.proposeMany([['score', 'ada', 2], ['score', 'zoë', 1]]);
+  const first = await old.read(['page', undefined]);
+  await old.snapshot();
+  await old.stop();
+  const node = await start();
+  const second = await node.read(['page', first.next]);
+  await node.stop();
+  return [...first.items, ...second.items].map(({ key }) => key);
+}
+
 export async function play() {
   runScenario('voters 1 2 3\\nelect 1\\npropose 1 x\\nsettle\\nexpect 3 applied x');
   const { failure, operations } = await simulate({ seed: 1, nodes: 3 });
@@ -51,9 +72,12 @@ export async function play() {
 const web = {
   AbortController,
   AbortSignal,
+  atob,
+  btoa,
   clearTimeout,
   console,
   crypto,
+  DOMException,
   MessageChannel,
   performance,
   setTimeout,
@@ -65,7 +89,7 @@ const web = {
   Uint8Array,
 };
 
-test('a browser bundle can replicate a key-value store on three nodes, and run the simulator and scenarios', async () => {
+test('a browser bundle can replicate a key-value store on three nodes, and run tables, the simulator and scenarios', async () => {
   const bundle = await rolldown({
     input: import.meta.filename,
     cwd: root,
@@ -80,5 +104,6 @@ test('a browser bundle can replicate a key-value store on three nodes, and run t
   runInContext(output[0].code, context);
   expect(await runInContext('page.replicate()', context)).toEqual(['välue', 'välue', 'välue']);
   expect(await runInContext('page.serve()', context)).toBe(7);
+  expect(await runInContext('page.rank()', context)).toEqual(['zoë', 'ada']);
   expect(await runInContext('page.play()', context)).toBeGreaterThan(0);
 });

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Applied, RaftError, StateMachine } from '@raft/core';
-import { connectCluster, joinCluster } from '@raft/embedded';
+import { connectCluster, joinCluster, saveBackup } from '@raft/embedded';
 import type { JoinOptions, SharedCluster } from '@raft/embedded';
 import { monitor } from '@raft/monitor';
 import { connect } from '@raft/service';
@@ -131,14 +131,14 @@ async function prepare(mode: Mode, size: number) {
   }
 
   const tls = mode.options?.tls || undefined;
-  const remote = connect({
-    stateMachine: definitions.v2,
+  const reach = {
     peers: addresses,
     connector: tcpConnector({ clusterId: 'raft', ...(tls && { tls }) }),
     token,
     logger() {},
     ...patient,
-  });
+  };
+  const remote = connect({ ...reach, stateMachine: definitions.v2 });
   const access = { ...(mode.hasDiscovery ? { discover: addresses } : { peers }), token, tls, logger() {} };
 
   return {
@@ -147,6 +147,7 @@ async function prepare(mode: Mode, size: number) {
     form: (release: Release) => Promise.all(addresses.map((_, at) => deploy(at, release))),
     running,
     remote,
+    reach,
     access,
     directoryOf,
     statusOf: (at: number) => vi.waitFor(() => remote.status(addresses[at]!)),
@@ -256,6 +257,58 @@ describe.concurrent('a versioned stateMachine', () => {
     expect(await remote.read(['count', 'b'])).toBe(1101);
     expect(await remote.check()).toMatchObject({ ok: true });
     expect(running.flatMap(({ fatal }) => fatal)).toEqual([]);
+  });
+
+  it.for(modes('plain'))('keeps tables through a new index, a repair and a restore (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    await using remote = connect({ ...cluster.reach, stateMachine: definitions.indexedShop });
+    const { app } = (await cluster.form('shop'))[0]!;
+    await app.propose(['deposit', 'ada', 10], patient);
+    for (const [id, price] of Object.entries({ a: 3, b: 1, c: 2 })) await remote.propose(['buy', id, 'ada', price]);
+
+    for (const client of [app, remote as App]) {
+      await expect(client.propose(['buy', 'd', 'ada', 5], patient)).rejects.toMatchObject({
+        code: 'RAFT_COMMAND_REJECTED',
+        cause: { code: 'NO_FUNDS' },
+      });
+      const page = (await client.read(['ordersOf', 'ada', undefined], patient)) as { next: string };
+      expect(page).toMatchObject({ items: [{ key: 'a' }, { key: 'b' }] });
+      expect(await client.read(['ordersOf', 'ada', page.next], patient)).toMatchObject({ items: [{ key: 'c' }] });
+    }
+
+    const seen: unknown[] = [];
+    const unsubscribe = app.subscribe(['wallet', 'ada'], (wallet) => seen.push(wallet));
+    await vi.waitFor(() => expect(seen).toMatchObject([{ balance: 4 }]));
+    for (let count = 0; count < 10; count++) await app.propose(['deposit', 'bob', 1], patient);
+    await app.propose(['buy', 'e', 'bob', 2], patient);
+    // Only the alarm's refund changes the wallet.
+    await app.propose(['cancel', 'c', 20], patient);
+    await vi.waitFor(() => expect(seen.at(-1)).toMatchObject({ balance: 6 }));
+    // Expect two runs, but tolerate an election. A wrapper that replaces `query` hides what the query reads.
+    if (mode.form !== 'wrapper') expect(seen.length).toBeLessThan(5);
+    unsubscribe();
+
+    for (const at of [0, 1, 2]) await cluster.deploy(at, 'indexedShop');
+    const byPrice = ['b', 'e', 'a'];
+    expect(await vi.waitFor(() => remote.read(['cheapest']))).toEqual(byPrice);
+    const restoreFrom = `${cluster.directoryOf(0)}.backup`;
+    await saveBackup(remote, restoreFrom);
+
+    await vi.waitFor(async () => expect(await remote.check()).toMatchObject({ ok: true }));
+    await remote.propose(['diverge', 'a', `${cluster.directoryOf(0)}.diverged`]);
+    const { members } = await remote.check();
+    const differing = members.filter(({ status }) => status === 'differs').map(({ id }) => id);
+    expect(differing).toHaveLength(1);
+    await vi.waitFor(async () => {
+      if ((await remote.status(differing[0]!)).role === 'leader') await remote.transferLeadership();
+    });
+    expect(await remote.check({ repair: true })).toMatchObject({ ok: true, repaired: differing });
+    for (const member of cluster.running) expect(await member.app.read(['cheapest'], patient)).toEqual(byPrice);
+    expect(cluster.running.flatMap(({ fatal }) => fatal)).toEqual([]);
+
+    await using copy = await prepare(mode, 1);
+    const restored = await copy.start(0, 'indexedShop', { restoreFrom });
+    expect(await restored.app.read(['cheapest'], patient)).toEqual(byPrice);
   });
 
   it.for(modes('wrapper'))('can be added to a running key-value cluster (%s)', async ([, mode]) => {
