@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
-import { checkDeadline } from '../versions/alarm-command.js';
+import { checkDeadline } from '../versions/deadline.js';
 import { positionOf } from './positions.js';
 import { keyOf, nameOf, tableOf } from './rows.js';
 import type { RowFormat } from './rows.js';

@@ -1,7 +1,7 @@
-import { InvalidArgumentError } from '../../errors.js';
 import { requireSync } from '../../util/callbacks.js';
 import type { Format } from '../format.js';
 import type { AnyDefinition } from '../model.js';
+import { checkDeadline } from './deadline.js';
 import type { CommandContext } from './types.js';
 
 /** The command that the leader proposes when it believes that a deadline has passed. */
@@ -23,11 +23,4 @@ export function withAlarm(definition: AnyDefinition, format: Format): AnyDefinit
 /** Returns Infinity if there is no deadline. Only the leader calls this between commands, so it must change nothing. */
 export function deadlineOf({ alarm }: AnyDefinition, format: Format, state: unknown): number {
   return checkDeadline(format.runQuery(state, (view) => requireSync(alarm?.at(view), 'alarm.at')).result);
-}
-
-export function checkDeadline(result: unknown): number {
-  const deadline = result ?? Infinity;
-  if (typeof deadline === 'number' && !Number.isNaN(deadline)) return deadline;
-  const found = typeof deadline === 'number' ? 'NaN' : typeof deadline;
-  throw new InvalidArgumentError(`alarm.at must return milliseconds since 1970 or undefined, not ${found}`);
 }

@@ -7,7 +7,7 @@ import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { isError } from '../../util/realms.js';
-import type { IndexWaits } from '../machine/index-waits.js';
+import type { IndexWaits } from './index-waits.js';
 import { commandOf } from '../sessions/entries.js';
 import { outcomesOf } from '../sessions/outcomes.js';
 import type { Outcome } from '../sessions/outcomes.js';

@@ -5,7 +5,7 @@ import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
-import type { IndexWaits } from './index-waits.js';
+import type { IndexWaits } from '../commands/index-waits.js';
 import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
 
