@@ -31,8 +31,8 @@ export interface Model {
   readonly isKeyed: boolean;
   /** Present for `defineTables`, whose keys are the ids of its rows. */
   readonly schema?: Schema;
-  /** Whether those tables silently lack an alarm that the previous version has. */
-  readonly omitsAlarm?: boolean;
+  /** For each of those tables that has silently lost its alarm, the version that omitted it. */
+  readonly omittedAlarms?: ReadonlyMap<string, number>;
   /** These include the built-in calls. A store may implement one itself. */
   readonly commands: StateFunctions<unknown>;
   readonly queries: StateFunctions<unknown>;

@@ -57,6 +57,7 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
 const alwaysPrinted = new Set<unknown>([
   'alarm_failed',
   'alarm_missing',
+  'change_not_stored',
   'clock_skew',
   'command_missing',
   'field_missing',

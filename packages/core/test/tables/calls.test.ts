@@ -44,7 +44,10 @@ test.each<[string, (db: Db) => unknown]>([
     (db) => (db.a.set('y', { n: 0 }), db.a.list({ index: 'n', after: db.a.list({ limit: 1 }).next, limit: 1 })),
   ],
   ['more than 100000 rows', (db) => times(100_000, (n) => db.b.get(`${n}`))],
-  ['cannot call list this often', (db) => times(2001, (n) => (db.a.get(`${n}`), db.b.list({ limit: 1 })))],
+  [
+    'cannot call list this often',
+    (db) => times(2001, (n) => (db.a.set(`${n}`, { n }), db.a.list({ index: 'n', limit: 1 }))),
+  ],
 ])('a command changes nothing if it fails with: %s', async (message, mistake) => {
   await start();
   const before = await read((db) => [db.a.list({ index: 'n', limit: 9 }), db.b.list({ limit: 9 })]);
@@ -93,7 +96,10 @@ test('a command that alternates lists and inserts indexes each row only twice', 
   await start({ tables: { a: table<Row>().index('n', (row) => (calls++, [row.n])) } });
   calls = 0;
   await write((db) =>
-    times(200, (n) => (db.a.list({ index: 'n', match: [-n], limit: 1 }), db.a.set(`${n}`, { n: -n }))),
+    times(
+      200,
+      (n) => (db.a.list({ index: 'n', match: [-n], limit: 1 }), (db.a.set(`${n}`, { n: -n }).note = undefined)),
+    ),
   );
   expect(calls).toBeLessThanOrEqual(400);
 });
@@ -118,6 +124,39 @@ test('calls can end in undefined arguments, and cursors and snapshots have fixed
   );
 });
 
+test('a cascading delete does not reach the limit of rechecks', async () => {
+  await start();
+  await write((db) => void times(2100, (n) => [db.a.set(`${n}`, { n: n + 2 }), db.b.set(`${n}`, { n: n + 2 })]));
+  await write((db) => {
+    for (const { row } of db.b.list({ limit: 9999 }).items)
+      keysOf(db.a.list({ index: 'n', match: [row.n], limit: 9 })).forEach(db.a.delete);
+  });
+  expect(await read((db) => keysOf(db.a.list({ from: null, before: null, after: null, limit: 9 })))).toEqual(['x']);
+});
+
+test('a change to the argument of set is reported, unless that is a row or is set again', async () => {
+  await start();
+  const template = { n: 0, note: undefined };
+  await write((db) => [
+    db.b.set('old', db.a.get('x')),
+    db.a.get('x').n++,
+    times(2, () => (template.n++, db.b.set('k', template))),
+  ]);
+  expect(t.logged('change_not_stored')).toEqual([]);
+  await write((db) => [db.b.set('k', template), template.n++]);
+  expect(t.logged('change_not_stored')).toMatchObject([{ message: expect.stringContaining('b["k"] does not have') }]);
+});
+
+test('a stored row that an index rejects is reported and omitted, and can be repaired', async () => {
+  await start();
+  await t.restart('1', scripted({ tables: { a: table<Row>().index('m', (row) => [row.m]) } }));
+  const list = (db: Db) => keysOf(db.a.list({ index: 'm', limit: 9 }));
+  expect(await write(list)).toEqual([]);
+  await write((db) => (db.a.get('x').m = 1));
+  expect(await read(list)).toEqual(['x']);
+  expect(t.logged('index_failed')).toMatchObject([{ message: expect.stringContaining('a["x"] to the index m') }]);
+});
+
 describe('a snapshot', () => {
   test('is not affected by later writes, and lists span its pages', async () => {
     await start();
@@ -140,7 +179,6 @@ describe('a snapshot', () => {
     ['this node uses defineObjects', defineObjects(plain)],
     ['it was written by defineTables', defineStateMachine(plain)],
     ['it has the table a, which this definition lacks', scripted({ tables: { b: table() } })],
-    ['cannot add a["x"] to the index m', scripted({ tables: { a: table<Row>().index('m', (row) => [row.m]) } })],
   ])('is refused if %s', async (message, release) => {
     await start();
     await expect(t.restart('1', release)).rejects.toThrow(message);

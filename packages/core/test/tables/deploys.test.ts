@@ -103,7 +103,8 @@ test.each([
   [{ alarms: { a: undefined } }, 0],
   [{ alarms: undefined }, 0],
 ])('a version with %o logs %i missing alarms', async (fields, count) => {
-  await start(next({ previous: scripted({ tables: { a }, alarms: { a: { at() {}, run() {} } } }), ...fields }));
+  const previous = next({ previous: scripted({ tables: { a }, alarms: { a: { at() {}, run() {} } } }) });
+  await start(next({ version: 3, previous, ...fields }));
   expect(t.logged('alarm_missing')).toHaveLength(count);
 });
 

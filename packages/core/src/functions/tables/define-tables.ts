@@ -98,7 +98,7 @@ export function defineTables(given: object): () => unknown {
     initial: new Uint8Array(),
     isKeyed: true,
     schema,
-    omitsAlarm: omitsAlarm(given as AnyTables, before),
+    omittedAlarms: omittedAlarms(given as AnyTables, before),
     commands: { ...definition.commands, ...(hasAlarms && { [ALARM]: alarmCommand(schema) }) },
     queries: definition.queries,
     open: openTableStore,
@@ -149,13 +149,14 @@ function checkMigrations(migrate: NonNullable<AnyTables['migrate']>, tables: obj
   }
 }
 
-function omitsAlarm(given: AnyTables, before: Model | undefined): boolean {
-  const { alarms, tables } = given;
-  if ('alarms' in given && alarms === undefined) return false;
-  if (before?.schema === undefined) return alarms === undefined && before?.definition.alarm !== undefined;
-  return [...before.schema.tables.values()].some(
-    ({ alarm, name }) => alarm && name in tables && !(name in (alarms ?? {})),
-  );
+/** The alarm of another API has the name '', and any `alarms` replaces it. */
+function omittedAlarms(given: AnyTables, before: Model | undefined): Map<string, number> {
+  const { alarms, tables, version } = given;
+  const omitted = new Map(before?.omittedAlarms);
+  if (before?.definition.alarm !== undefined) omitted.set('', version!);
+  for (const { alarm, name } of before?.schema?.tables.values() ?? []) if (alarm) omitted.set(name, version!);
+  const isMentioned = (name: string): boolean => 'alarms' in given && (!name || alarms === undefined || name in alarms);
+  return new Map([...omitted].filter(([name]) => (!name || name in tables) && !isMentioned(name)));
 }
 
 function alarmCommand(schema: Schema): (db: unknown, id: unknown) => void {

@@ -19,14 +19,13 @@ export interface Listed {
   readonly id: string;
 }
 
-/** A change that can no longer fail. `from` and `to` have the row's position in each index of its table. */
+/** A change that can no longer fail. `positions` has the new row's position in each index of its table. */
 export interface Write {
   readonly table: TableSchema;
   readonly id: string;
-  readonly existed: boolean;
+  readonly stored: object | undefined;
   readonly row: object | undefined;
-  readonly from: readonly (string | undefined)[];
-  readonly to: readonly (string | undefined)[];
+  readonly positions: readonly (string | undefined)[];
 }
 
 /** One walk through a table, which fills its new indexes and removes its placeholders. */
@@ -36,6 +35,7 @@ export interface Build {
   readonly hasPlaceholders: boolean;
   readonly waiting: (() => void)[];
   nextId: string;
+  /** Set if a row cannot be migrated. */
   failure?: { readonly error: unknown };
 }
 
@@ -93,7 +93,7 @@ export class IndexedRows {
     for (const entry of (entries ?? this.rows).range(low, high, reverse)) {
       const id = entries ? (entry.state as string) : entry.key;
       if (isSkipped(id)) continue;
-      if (index !== undefined && this.schema.positionOf(index, id, this.get(id)) !== entry.key) {
+      if (index !== undefined && this.#positionOf(index, id, this.get(id)) !== entry.key) {
         this.#reportUnstable(index, id);
         outdated.push(entry.key);
       } else if (found.push({ position: entry.key, id }) > limit) break;
@@ -102,15 +102,32 @@ export class IndexedRows {
     return found;
   }
 
-  write({ existed, from, id, row, table, to }: Write): void {
+  write({ id, positions, row, stored, table }: Write): void {
     const { changes, willChange } = this.#owner;
     willChange?.(id);
     if (row === undefined) this.rows.delete(id);
     else this.rows.put(id, row);
     changes.report(id);
-    if (changes.hasRanges && existed === (row === undefined)) changes.reportPosition(scopeOf(table.name), id);
-    for (let at = 0; at < from.length; at++)
-      if (from[at] !== to[at]) this.#move(table, table.indexes[at]!, id, from[at], to[at]);
+    if ((stored === undefined || row === undefined) && changes.hasRanges)
+      changes.reportPosition(scopeOf(table.name), id);
+    for (let at = 0; at < positions.length; at++) {
+      const from = this.#positionOf(table.indexes[at]!, id, stored);
+      if (from !== positions[at]) this.#move(table, table.indexes[at]!, id, from, positions[at]);
+    }
+  }
+
+  /**
+   * A row that was written just before a switch may not fit a new index. All members omit it, so that a command can still
+   * repair it. Stopping would be no help, because an edited function would accept commands that were rejected.
+   */
+  #positionOf(index: IndexSchema, id: string, stored: object | undefined): string | undefined {
+    try {
+      return this.schema.positionOf(index, id, stored);
+    } catch (error) {
+      const advice = 'the index omits such rows until a command or the next version corrects them';
+      this.#owner.hosts.first?.indexFailed?.(index.path, `${describeThrown(error)}; ${advice}`);
+      return undefined;
+    }
   }
 
   #move(table: TableSchema, index: IndexSchema, id: string, from: string | undefined, to: string | undefined): void {
@@ -143,8 +160,8 @@ export class IndexedRows {
     return (index === undefined ? build?.hasPlaceholders : build?.indexes.includes(index)) ? build : undefined;
   }
 
-  /** Runs the builds in slices, until they have ended or are no longer needed. Resolves with the first failure. */
-  async build(): Promise<Build['failure']> {
+  /** Runs the builds in slices, until they have ended or are no longer needed. */
+  async build(): Promise<void> {
     const { hosts } = this.#owner;
     const host = hosts.first;
     const pace = pacer(host?.clock);
@@ -158,7 +175,6 @@ export class IndexedRows {
     }
     this.#isRunning = false;
     for (const build of this.#builds.values()) for (const resume of build.waiting.splice(0)) resume();
-    return [...this.#builds.values()].find(({ failure }) => failure !== undefined)?.failure;
   }
 
   /** Does the rest of a build in one step, for a caller that has not waited. */
@@ -178,7 +194,7 @@ export class IndexedRows {
       for (const { key: id, state } of this.rows.range(build.nextId, boundsOf(table).high)) {
         if (state === undefined) placeholders.push(id);
         for (const index of indexes) {
-          const position = this.schema.positionOf(index, id, state);
+          const position = this.#positionOf(index, id, state);
           if (position !== undefined) this.#indexes.get(index)!.put(position, id);
         }
         const pause = pace();
@@ -189,7 +205,7 @@ export class IndexedRows {
       this.#builds.delete(table);
     } catch (error) {
       build.failure = { error };
-      const message = `cannot build the indexes of ${table.name}: ${describeThrown(error)}; a command that needs them will stop this node, so deploy a release that accepts this row`;
+      const message = `cannot build the indexes of ${table.name}, so a command that needs them will stop this node: ${describeThrown(error)}`;
       this.#owner.hosts.first?.indexFailed?.(table.name, message);
     } finally {
       for (const id of placeholders) this.rows.delete(id);

@@ -31,7 +31,18 @@ export const scopeOf = (order: string, firstPart: string = ''): string => `/${or
 
 export function rangeOf(table: TableSchema, options: ListOptions): Range {
   checkObject('options of list', options);
-  const { index: name, match = [], from, before, after, reverse = false, limit, ...others } = options;
+  const {
+    index: name,
+    match = [],
+    from: start,
+    before: end,
+    after: cursor,
+    reverse = false,
+    limit,
+    ...others
+  } = options;
+  // In a call, JSON has only null for an argument that is left out.
+  const [from, before, after] = [start ?? undefined, end ?? undefined, cursor ?? undefined];
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
     throw new InvalidArgumentError(

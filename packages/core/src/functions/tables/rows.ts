@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from '../../errors.js';
-import { isBinary, isObject } from '../../serializer/objects.js';
+import { isObject } from '../../serializer/objects.js';
 import { copyPlain } from '../../serializer/plain.js';
 import { wrongType } from '../../util/check-arguments.js';
-import { isBytes, isCollection } from '../../util/realms.js';
 import { describeThrown } from '../../util/thrown.js';
 import { copyState } from '../format.js';
 import type { Format } from '../format.js';
+import { childrenOf, equals } from './compare.js';
 
 // The rows of all tables share one key space, in which a row's id is `table/key`. A stored row never changes, and the
 // application's code only ever gets copies.
@@ -24,10 +24,17 @@ export interface RowFormat {
   accept(id: string, row: unknown): object;
   /** Copies a stored row. */
   copy(row: object): object;
+  /** Each is true only if that is certain. */
+  isUnchanged(stored: object | undefined, value: unknown): boolean;
+  differs(stored: object, value: unknown): boolean;
 }
 
 export function rowFormatOf(format: Format, isJson: boolean): RowFormat {
+  const strictly = { dropsUndefined: isJson, ifUnknown: false };
+  const leniently = { dropsUndefined: isJson, ifUnknown: true };
   return {
+    isUnchanged: (stored, value) => equals(stored, value, strictly),
+    differs: (stored, value) => !equals(stored, value, leniently),
     accept(id, row) {
       if (!isObject(row)) throw wrongType(`row ${nameOf(id)}`, 'an object', row);
       const plain = isJson ? copyPlain(row) : undefined;
@@ -52,11 +59,6 @@ function checkDepth(row: object): void {
   }
 }
 
-function childrenOf(value: object): unknown[] {
-  if (isCollection(value)) return [...value.keys(), ...value.values()];
-  return isBinary(value) ? [] : Object.values(value);
-}
-
 function copyTree<Value>(value: Value): Value {
   if (!isObject(value)) return value;
   if (Array.isArray(value)) return value.map(copyTree) as Value;
@@ -64,45 +66,4 @@ function copyTree<Value>(value: Value): Value {
   const copy = { ...value } as Record<string, unknown>;
   for (const key in copy) if (isObject(copy[key]) && Object.hasOwn(copy, key)) copy[key] = copyTree(copy[key]);
   return (Object.getPrototypeOf(value) === null ? Object.setPrototypeOf(copy, null) : copy) as Value;
-}
-
-/**
- * Whether `value` still equals a stored value, including the order of properties. A class instance may have changed in a
- * private field, so it never does, which only costs a needless write.
- */
-export function isUnchanged(stored: unknown, value: unknown): boolean {
-  if (!isObject(stored) || !isObject(value)) return Object.is(stored, value);
-  const prototype: unknown = Object.getPrototypeOf(stored);
-  if (prototype !== Object.getPrototypeOf(value)) return false;
-  if (prototype === Array.prototype) return hasSameElements(stored as unknown[], value as unknown[]);
-  if (prototype !== Object.prototype && prototype !== null) {
-    if (isBytes(stored)) return hasSameBytes(stored, value as Uint8Array);
-    if (!hasSameContents(stored, value, prototype)) return false;
-  }
-  const keys = Object.keys(stored);
-  let count = 0;
-  for (const key in value) {
-    if (key !== keys[count++] || !isUnchanged(stored[key as never], value[key as never])) return false;
-  }
-  return count === keys.length;
-}
-
-function hasSameElements(stored: readonly unknown[], value: readonly unknown[]): boolean {
-  if (stored.length !== value.length) return false;
-  for (let at = 0; at < stored.length; at++) {
-    // A hole has to be told from undefined, which is rare enough to count as a change.
-    if (stored[at] === undefined || !isUnchanged(stored[at], value[at])) return false;
-  }
-  // This finds other properties, and is much faster than listing the keys.
-  return Object.values(value).length === value.length;
-}
-
-const hasSameBytes = (a: Uint8Array, b: Uint8Array): boolean =>
-  a.length === b.length && a.every((byte, at) => byte === b[at]);
-
-function hasSameContents(stored: object, value: object, prototype: unknown): boolean {
-  if (prototype === Date.prototype) return Object.is(Number(stored), Number(value));
-  return (
-    (prototype === Map.prototype || prototype === Set.prototype) && isUnchanged(childrenOf(stored), childrenOf(value))
-  );
 }

@@ -47,7 +47,7 @@ export class Schema {
     try {
       const key = keyOf(id);
       const value = requireSync(index.of.call(undefined, this.rows.copy(row), key), 'its function');
-      return value === false || value === undefined ? undefined : positionOf(value, key);
+      return (value ?? false) === false ? undefined : positionOf(value, key);
     } catch (error) {
       throw new InvalidArgumentError(`cannot add ${nameOf(id)} to the index ${index.name}: ${describeThrown(error)}`);
     }

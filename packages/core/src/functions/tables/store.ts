@@ -10,7 +10,7 @@ import type { Row } from '../keyed/table.js';
 import type { Model, Store, StoreOwner } from '../model.js';
 import { IndexedRows } from './indexed-rows.js';
 import type { Rows, Write } from './indexed-rows.js';
-import { tableOf } from './rows.js';
+import { nameOf, tableOf } from './rows.js';
 import { Transaction } from './transaction.js';
 
 interface TableStore extends Store {
@@ -50,6 +50,8 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       const command = (): unknown => {
         const result = call(transaction, 'commands', name, args);
         writes = transaction.prepare();
+        const lost = transaction.findLostChange();
+        if (lost !== undefined) hosts.first?.changeLost?.(name, nameOf(lost));
         return result;
       };
       const result = runCommand(format, name, command, () => undefined);
@@ -88,8 +90,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
         rows.put(id, format.decode(bytes) as object);
       });
       contents = new IndexedRows(schema, rows, owner);
-      const failure = await contents.build();
-      if (failure !== undefined) throw failure.error;
+      await contents.build();
     },
     digest: canonical && (() => hashOf(stream(canonical))),
     // All members store copies, so equal rows never differ in what they share.

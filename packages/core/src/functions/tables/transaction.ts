@@ -1,36 +1,20 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { ReadSet } from '../../node/machine/changes.js';
 import { wrongType } from '../../util/check-arguments.js';
-import { ObjectTable } from '../keyed/table.js';
-import type { Build, Index, IndexedRows, Listed, Write } from './indexed-rows.js';
+import { Overlay } from './drafts.js';
+import type { Draft } from './drafts.js';
+import type { Build, IndexedRows, Listed, Write } from './indexed-rows.js';
 import { encodeCursor, justAfter } from './positions.js';
 import { rangeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, isUnchanged, keyOf } from './rows.js';
+import { idOf, keyOf } from './rows.js';
 import type { TableSchema } from './schema.js';
 import type { ListOptions, Page } from './types.js';
 
 // These limits decide whether a command in the log is rejected, so they can never change.
 const MAX_ROWS = 100_000;
-/** A command may have changed any row that it has received, so each of its lists looks at those rows again. */
+/** A command may have changed any row that it has received, so a list looks at those again, and skips their old positions. */
 const MAX_RECHECKS = 2_000_000;
-
-/** A row that the call has used. Each form is undefined if the row does not exist. */
-interface Draft {
-  readonly table: TableSchema;
-  readonly id: string;
-  readonly stored: object | undefined;
-  /** What would be stored, as of the last look at `view`. */
-  row: object | undefined;
-  /** The copy that the application has. */
-  view: object | undefined;
-}
-
-/** The rows that a command has changed, in one order. */
-interface Overlay {
-  readonly entries: Index;
-  readonly placed: Map<Draft, { readonly row: object | undefined; readonly position: string | undefined }>;
-}
 
 export interface TransactionOptions {
   readonly isCommand: boolean;
@@ -41,14 +25,16 @@ export interface TransactionOptions {
 
 /** One command or query. It changes only copies, so there is nothing to roll back. */
 export class Transaction {
-  /** Set if a stored row cannot be migrated or indexed. A fixed release gets another result, so the call must not have one. */
+  /** Set if a stored row cannot be migrated. A fixed release gets another result, so the call must not have one. */
   failure: { readonly error: unknown } | undefined;
   /** The build that a trial has run into. */
   neededBuild: Build | undefined;
   readonly #source: IndexedRows;
   readonly #options: TransactionOptions;
   readonly #drafts = new Map<string, Draft>();
-  #overlays: Map<string, Overlay> | undefined;
+  #overlays: Map<TableSchema, Overlay> | undefined;
+  /** What `set` has last stored for each of its arguments. */
+  #given: Map<unknown, { readonly id: string; readonly row: object }> | undefined;
   #rechecks = 0;
   #hasEnded = false;
 
@@ -82,11 +68,18 @@ export class Transaction {
     for (const draft of this.#drafts.values()) {
       this.#refresh(draft);
       const { id, row, stored, table } = draft;
-      if (row === stored || isUnchanged(stored, row)) continue;
-      const from = this.#onStored(() => schema.positionsOf(table, id, stored));
-      writes.push({ table, id, existed: stored !== undefined, row, from, to: schema.positionsOf(table, id, row) });
+      if (row === stored || schema.rows.isUnchanged(stored, row)) continue;
+      writes.push({ table, id, stored, row, positions: schema.positionsOf(table, id, row) });
     }
     return writes;
+  }
+
+  /** Returns a row for which the command has changed the argument of `set` instead of its result, which has no effect. */
+  findLostChange(): string | undefined {
+    if (this.#given === undefined) return undefined;
+    for (const { view } of this.#drafts.values()) this.#given.delete(view);
+    for (const [given, { id, row }] of this.#given) if (this.#source.schema.rows.differs(row, given)) return id;
+    return undefined;
   }
 
   #checkOpen(): void {
@@ -112,27 +105,36 @@ export class Transaction {
     throw new InvalidArgumentError(`a query must not change the table ${table.name}; use a command`);
   }
 
-  #view(draft: Draft): object | undefined {
-    return (draft.view ??= draft.row && this.#source.schema.rows.copy(draft.row));
+  #update(draft: Draft, row: object | undefined, view: object | undefined): object | undefined {
+    draft.row = row;
+    draft.view = view ?? (row && this.#source.schema.rows.copy(row));
+    this.#overlays?.get(draft.table)?.update(draft);
+    return draft.view;
   }
 
-  #set(draft: Draft, row: unknown): object | undefined {
-    draft.row = this.#source.schema.rows.accept(draft.id, row);
+  #view(draft: Draft): object | undefined {
+    return draft.view ?? this.#update(draft, draft.row, undefined);
+  }
+
+  #set(draft: Draft, given: unknown): object | undefined {
+    const row = this.#source.schema.rows.accept(draft.id, given);
     // After `set(key, get(key))`, later changes to that object still count.
-    if (row !== draft.view) draft.view = undefined;
-    return this.#view(draft);
+    if (given === draft.view) return this.#update(draft, row, draft.view);
+    (this.#given ??= new Map()).set(given, { id: draft.id, row });
+    return this.#update(draft, row, undefined);
   }
 
   #delete(draft: Draft): boolean {
     const existed = draft.row !== undefined;
-    draft.row = draft.view = undefined;
+    this.#update(draft, undefined, undefined);
     return existed;
   }
 
   /** Picks up the changes that the command has made in place. */
   #refresh(draft: Draft): void {
     const { id, row, view } = draft;
-    if (view !== undefined && !isUnchanged(row, view)) draft.row = this.#source.schema.rows.accept(id, view);
+    const { rows } = this.#source.schema;
+    if (view !== undefined && !rows.isUnchanged(row, view)) this.#update(draft, rows.accept(id, view), view);
   }
 
   #list(table: TableSchema, options: ListOptions): Page<unknown> {
@@ -159,36 +161,30 @@ export class Transaction {
     }
     return this.#onStored(() => {
       if (build !== undefined) this.#source.finish(build);
-      return this.#source.list(range, (id) => this.#drafts.get(id)?.row !== this.#drafts.get(id)?.stored);
+      return this.#source.list(range, (id) => {
+        const draft = this.#drafts.get(id);
+        const isChanged = draft?.row !== draft?.stored;
+        if (isChanged) this.#rechecks++;
+        return isChanged;
+      });
     });
   }
 
-  #listChanged(table: TableSchema, { high, index, limit, low, order, reverse }: Range): Listed[] {
-    this.#rechecks += this.#drafts.size;
+  #listChanged(table: TableSchema, range: Range): Listed[] {
+    let overlay = this.#overlays?.get(table);
+    if (overlay === undefined) {
+      (this.#overlays ??= new Map()).set(table, (overlay = new Overlay()));
+      for (const draft of this.#drafts.values()) if (draft.table === table) overlay.update(draft);
+    }
+    // A change in place cannot move a row in key order.
+    const held = range.index === undefined ? undefined : overlay.held;
+    this.#rechecks += held?.size ?? 0;
     if (this.#rechecks > MAX_RECHECKS)
       throw new InvalidArgumentError(
-        `a command cannot call list this often: each call rechecks all rows that the command has used, up to ${MAX_RECHECKS} in total; split the work into several commands`,
+        `a command cannot call list this often: each call rechecks rows that the command has used, up to ${MAX_RECHECKS} in total; split the work into several commands`,
       );
-    const overlay = (this.#overlays ??= new Map()).get(order) ?? {
-      entries: new ObjectTable<string>(),
-      placed: new Map(),
-    };
-    const { entries, placed }: Overlay = overlay;
-    this.#overlays.set(order, overlay);
-    for (const draft of this.#drafts.values()) {
-      if (draft.table !== table) continue;
-      if (index !== undefined) this.#refresh(draft);
-      const last = placed.get(draft);
-      if (draft.row === (last === undefined ? draft.stored : last.row)) continue;
-      const position = this.#source.schema.positionOf(index, draft.id, draft.row);
-      if (last?.position !== undefined) entries.delete(last.position);
-      if (position !== undefined) entries.put(position, draft.id);
-      placed.set(draft, { row: draft.row, position });
-    }
-    const found: Listed[] = [];
-    for (const { key, state } of entries.range(low, high, reverse))
-      if (found.push({ position: key, id: state }) > limit) break;
-    return found;
+    held?.forEach((draft) => this.#refresh(draft));
+    return overlay.list(this.#source.schema, range);
   }
 
   /** Remembers an error, because the application may catch it. */

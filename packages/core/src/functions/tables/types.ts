@@ -12,7 +12,7 @@ export interface Table<Row, Indexes = unknown> {
    */
   index<Name extends string, const Value extends IndexValue>(
     name: Name,
-    of: (row: Readonly<Row>, key: string) => Value | false | undefined,
+    of: (row: Readonly<Row>, key: string) => Value | false | null | undefined,
   ): Table<Row, Indexes & Record<Name, Value>>;
   /** Exists only at the type level. */
   readonly types?: { readonly row: Row; readonly indexes: Indexes };
@@ -32,11 +32,11 @@ export interface ListOptions<Name = string, Match = IndexValue, Bound = string |
   /** The first parts of the index value. */
   readonly match?: Match;
   /** The lowest value of the part that follows `match`, or without an index, the lowest key. */
-  readonly from?: Bound | undefined;
+  readonly from?: Bound | null | undefined;
   /** Like `from`, for the exclusive upper bound. */
-  readonly before?: Bound | undefined;
+  readonly before?: Bound | null | undefined;
   /** The previous page's `next`. */
-  readonly after?: string | undefined;
+  readonly after?: string | null | undefined;
   /** Lists the same range from its end. */
   readonly reverse?: boolean | undefined;
   /** From 1 to 10,000. It has no default, so that no list is cut short silently. */
@@ -74,7 +74,7 @@ type Widened<Part> = Part extends string ? string : Part extends number ? number
 
 /** A table, as a command sees it. The command may change rows in place. Nothing changes if it throws. */
 export interface TableWriter<Row, Indexes> extends TableReader<Row, Indexes> {
-  /** Stores a copy of the row, and returns that copy. */
+  /** Stores a copy of the row, and returns that copy. Make later changes to the result, not to the argument. */
   readonly set: (key: string, row: Row) => Row;
   /** Returns whether the row existed. */
   readonly delete: (key: string) => boolean;
@@ -144,7 +144,7 @@ export type Succession<
   readonly [Field in Fields]?: unknown;
 } & {
   /** By table of `previous`: a function that returns the new form of a row, or `'drop'` if the table is removed. */
-  readonly migrate?: Record<Migrated, unknown> &
+  readonly migrate?: Record<Migrated, object | string> &
     NoInfer<{
       readonly [Name in keyof OldRows<Previous>]?: Name extends keyof Of
         ? (old: OldRows<Previous>[Name], key: string) => RowOf<Of[Name]>

@@ -144,7 +144,8 @@ export function commandVersionsOfChain(chain: Chain): CommandVersions<readonly u
 }
 
 export function versionOmittingAlarm(chain: Chain): number | undefined {
-  if (chain.at(-1)!.schema !== undefined) return chain.findLast(({ omitsAlarm }) => omitsAlarm)?.definition.version;
+  const { omittedAlarms } = chain.at(-1)!;
+  if (omittedAlarms !== undefined) return [...omittedAlarms.values()][0];
   const last = chain.findLastIndex(({ definition }) => 'alarm' in definition);
   const next = chain[last + 1];
   return chain[last]?.definition.alarm === undefined || next === undefined ? undefined : versionOf(next);

@@ -11,6 +11,8 @@ export interface MachineHost {
   paused(ms: number): void;
   /** Only the first message for each table or index is logged. */
   indexFailed?(subject: string, message: string): void;
+  /** A command has changed an object after it has stored a copy of it as this row. */
+  changeLost?(command: string, row: string): void;
 }
 
 /**

@@ -102,6 +102,15 @@ export class MachineWarnings implements MachineHost {
     if (this.#isNew(`index ${subject}`)) this.#options.logger('error', message, { event: 'index_failed' });
   }
 
+  changeLost(command: string, row: string): void {
+    if (!this.#isNew(`set ${command}`)) return;
+    this.#options.logger(
+      'warn',
+      `the command ${command} changed an object after passing it to set, so ${row} does not have that change; change the row that set returns, or call set last`,
+      { event: 'change_not_stored' },
+    );
+  }
+
   #unprotected(problem: string): void {
     if (!this.#isNew(problem)) return;
     this.#options.logger('warn', `the state machine is not fully protected. ${problem} ${SEE}`, {

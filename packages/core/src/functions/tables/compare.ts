@@ -1,0 +1,54 @@
+import { isBinary, isObject } from '../../serializer/objects.js';
+import { isBytes, isCollection } from '../../util/realms.js';
+
+export function childrenOf(value: object): unknown[] {
+  if (isCollection(value)) return [...value.keys(), ...value.values()];
+  return isBinary(value) ? [] : Object.values(value);
+}
+
+export interface CompareOptions {
+  /** Whether a property that is undefined counts as absent. */
+  readonly dropsUndefined: boolean;
+  /** The result for a class instance, which may have changed in a private field, or have been converted by the codec. */
+  readonly ifUnknown: boolean;
+}
+
+/** Whether `value` equals a stored value, including the order of properties. */
+export function equals(stored: unknown, value: unknown, options: CompareOptions): boolean {
+  if (!isObject(stored) || !isObject(value)) return Object.is(stored, value);
+  const prototype: unknown = Object.getPrototypeOf(stored);
+  if (prototype !== Object.getPrototypeOf(value)) return options.ifUnknown;
+  if (prototype === Array.prototype) return hasSameElements(stored as unknown[], value as unknown[], options);
+  if (prototype !== Object.prototype && prototype !== null) {
+    if (isBytes(stored)) return hasSameBytes(stored, value as Uint8Array);
+    if (!hasSameContents(stored, value, prototype, options)) return false;
+  }
+  const keys = Object.keys(stored);
+  let count = 0;
+  for (const key in value) {
+    const property: unknown = value[key as never];
+    if (property === undefined && options.dropsUndefined) continue;
+    if (key !== keys[count++] || !equals(stored[key as never], property, options)) return false;
+  }
+  return count === keys.length;
+}
+
+function hasSameElements(stored: readonly unknown[], value: readonly unknown[], options: CompareOptions): boolean {
+  if (stored.length !== value.length) return false;
+  let holes = 0;
+  for (let at = 0; at < stored.length; at++) {
+    if (!equals(stored[at], value[at], options) || at in stored !== at in value) return false;
+    if (!(at in stored)) holes++;
+  }
+  // This finds other properties, and is much faster than listing the keys.
+  return Object.values(value).length === value.length - holes;
+}
+
+const hasSameBytes = (a: Uint8Array, b: Uint8Array): boolean =>
+  a.length === b.length && a.every((byte, at) => byte === b[at]);
+
+function hasSameContents(stored: object, value: object, prototype: unknown, options: CompareOptions): boolean {
+  if (prototype === Date.prototype) return Object.is(Number(stored), Number(value));
+  if (prototype !== Map.prototype && prototype !== Set.prototype) return options.ifUnknown;
+  return hasSameElements(childrenOf(stored), childrenOf(value), options);
+}
