@@ -98,7 +98,7 @@ test('a command that alternates lists and inserts indexes each row only twice', 
   await write((db) =>
     times(
       200,
-      (n) => (db.a.list({ index: 'n', match: [-n], limit: 1 }), (db.a.set(`${n}`, { n: -n }).note = undefined)),
+      (n) => (db.a.list({ index: 'n', match: [-n], limit: 1 }), (db.a.set(`${n}`, { n: -n }).note = undefined), n),
     ),
   );
   expect(calls).toBeLessThanOrEqual(400);
