@@ -33,7 +33,8 @@ export interface TestStateMachineOptions {
 }
 
 /**
- * Runs the result of `defineStateMachine` or `defineObjects` in a test. It has no real timers, so it needs no cleanup.
+ * Runs the result of `defineStateMachine`, `defineObjects` or `defineTables` in a test. It has no real timers, so it
+ * needs no cleanup.
  *
  * @example
  * ```ts

@@ -1,6 +1,6 @@
 import { defineObjects, defineStateMachine } from '@raft/core';
 import { expect, expectTypeOf, test, vi } from 'vitest';
-import { simulate, stateMachineSuite, testStateMachine } from '../src/index.js';
+import { stateMachineSuite, testStateMachine } from '../src/index.js';
 import { testSuite } from '../src/vitest.js';
 
 const DAY_MS = 86_400_000;
@@ -125,8 +125,3 @@ test.each([
     else await expect(run).resolves.toBeUndefined();
   },
 );
-
-test('the simulator says that it cannot run a definition with a version', async () => {
-  const run = simulate({ seed: 1, stateMachine: { create: v1, commands, queries: [['$keys']] } });
-  await expect(run).rejects.toThrow('cannot simulate a definition with a version');
-});

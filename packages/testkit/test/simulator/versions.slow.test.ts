@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { isLong } from '../../../../tests/support/tier.js';
 import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
 import type { Scenario } from '../../src/simulator/deployment/world.js';
-import { simulateVersions } from '../../src/simulator/node/simulation.js';
+import { simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
 
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {
   const missing = new Set(['switchesInFaultPhase', 'rollbacks', 'rollbacksRefused', 'alarmsFired']);
@@ -10,6 +10,22 @@ test('nodes agree on versions, times and alarms through deploys, rollbacks and f
   for (let seed = 7; seed <= 23 && missing.size > 0; seed++) {
     const { failure, counts } = await simulateVersions({ seed, nodes: 3 });
     expect(failure, `pnpm simulate --level node-versions --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
+    for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
+  }
+  expect([...missing]).toEqual([]);
+});
+
+test('tables match their model while members build indexes at different speeds', async () => {
+  const missing = new Set([
+    'writesDuringBuild',
+    'commandsWaited',
+    'snapshotsDuringBuild',
+    'commandsRolledBack',
+    'alarmsFired',
+  ]);
+  for (let seed = 23; seed <= 40 && missing.size > 0; seed++) {
+    const { failure, counts } = await simulateTables({ seed, nodes: 3 });
+    expect(failure, `pnpm simulate --level node-tables --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
     for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
   }
   expect([...missing]).toEqual([]);

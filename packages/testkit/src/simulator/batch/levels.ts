@@ -8,9 +8,10 @@ import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
-import { simulate, simulateVersions } from '../node/simulation.js';
+import { simulate, simulateTables, simulateVersions } from '../node/simulation.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
+import { drawTablesProfile, tablesCoverage } from '../tables/node.js';
 import { drawVersionsProfile, versionsCoverage } from '../versions/node.js';
 
 /** One run of a batch. */
@@ -24,6 +25,7 @@ export interface Run extends SimulationOptions {
     | 'scratch'
     | 'memory'
     | 'node-versions'
+    | 'node-tables'
     | 'membership-versions';
 }
 
@@ -48,6 +50,7 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   scratch: deployment({ storage: 'scratch' }),
   memory: deployment({ storage: 'memory' }),
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
+  'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
   'membership-versions': deployment({ app: 'versioned' }),
 };
 

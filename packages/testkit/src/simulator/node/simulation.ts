@@ -1,5 +1,6 @@
 import { OverloadedError, systemClock } from '@raft/core';
 import type { Address, LogIndex, NodeId, Term } from '@raft/core';
+import { traitsOf } from '@raft/core/internal';
 import type { Operation } from '../../checker/history.js';
 import type { PlacedOperation } from '../../checker/sequential.js';
 import { Admin } from './clients/admin.js';
@@ -36,7 +37,10 @@ import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
 import { ForeignNodes } from './cluster/foreign-node.js';
 import { digest, Trace } from '../shared/trace.js';
+import { drawTablesProfile, TablesRun } from '../tables/node.js';
 import { drawVersionsProfile, Versions } from '../versions/node.js';
+import { drawOwnDefinitionProfile, OwnDefinition } from '../versions/own-definition.js';
+import type { VersionedRun, VersionedScene } from '../versions/run.js';
 import { Views } from './views.js';
 import { Traffic } from './checks/traffic.js';
 import { messageOf, must, Violation } from '../shared/violation.js';
@@ -55,14 +59,33 @@ import { messageOf, must, Violation } from '../shared/violation.js';
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   checkOptions(options, drawProfile);
-  return new Simulation(options).run();
+  const { stateMachine } = options;
+  if (stateMachine === undefined || traitsOf(stateMachine.create()).versions === undefined)
+    return new Simulation(options).run();
+  const create: Deploys['create'] = (scene, _, rng) => new OwnDefinition(scene, stateMachine, rng);
+  return new Simulation(options, { drawProfile: drawOwnDefinitionProfile, create }).run();
 }
 
 /** Like {@link simulate}, but an operator deploys the releases of a definition with versions and alarms. */
-export async function simulateVersions({ seed, nodes, log, onlyFaults }: RunOptions): Promise<SimulationResult> {
+export const simulateVersions = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawVersionsProfile, create: (...args) => new Versions(...args) });
+
+/** Like {@link simulateVersions}, with releases of `defineTables`. */
+export const simulateTables = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawTablesProfile, create: (...args) => new TablesRun(...args) });
+
+interface Deploys {
+  readonly drawProfile: (rng: Rng, nodes: number | undefined) => Profile;
+  readonly create: (scene: VersionedScene, profile: Profile, rng: Rng) => VersionedRun;
+}
+
+async function simulateDeploys(
+  { seed, nodes, log, onlyFaults }: RunOptions,
+  deploys: Deploys,
+): Promise<SimulationResult> {
   const options = { seed, nodes, log, onlyFaults };
-  checkOptions(options, drawVersionsProfile);
-  return new Simulation(options, { isVersioned: true }).run();
+  checkOptions(options, deploys.drawProfile);
+  return new Simulation(options, deploys).run();
 }
 
 /** Event-loop iterations allowed for pending promises to settle before virtual time advances. */
@@ -77,7 +100,7 @@ class Simulation implements World, NodeScene, LoadScene {
   readonly agenda: EventQueue = new EventQueue();
   readonly coverage: Coverage = new Coverage(faultNames);
   readonly coordination: Coordination | undefined;
-  readonly versions: Versions | undefined;
+  readonly versions: VersionedRun | undefined;
   readonly trace: Trace;
   readonly profile: Profile;
   readonly invariants: Invariants;
@@ -113,14 +136,14 @@ class Simulation implements World, NodeScene, LoadScene {
     this.coverage.struck(name, this.profile.features),
   );
 
-  constructor(options: SimulationOptions, { isVersioned = false } = {}) {
+  constructor(options: SimulationOptions, deploys?: Deploys) {
     this.#options = options;
     this.checkpoints = options.checkpoints ?? false;
     this.stateOnDisk = this.checkpoints || (options.stateOnDisk ?? false);
     this.trace = new Trace({ log: options.log ?? false });
     const rng = new Rng(options.seed);
-    const profile = (isVersioned ? drawVersionsProfile : drawProfile)(rng, options.nodes);
-    this.versions = isVersioned ? new Versions(this, profile, rng.fork()) : undefined;
+    const profile = (deploys?.drawProfile ?? drawProfile)(rng, options.nodes);
+    this.versions = deploys?.create(this, profile, rng.fork());
     this.application =
       this.versions?.application ??
       (options.stateMachine === undefined ? kvApplication() : new OwnApplication(options.stateMachine));
@@ -199,7 +222,7 @@ class Simulation implements World, NodeScene, LoadScene {
     this.#endFaults();
     const { counts } = this.coverage;
     let hasConverged = await this.#convergeUnlessQuorumIsLost();
-    if (hasConverged && this.versions !== undefined) {
+    if (hasConverged && this.versions?.finishDeploy !== undefined) {
       this.versions.finishDeploy();
       hasConverged = await this.#convergeUnlessQuorumIsLost();
     }
@@ -391,7 +414,7 @@ class Simulation implements World, NodeScene, LoadScene {
       appliedIndex,
     );
     this.invariants.stepped(member.id, status);
-    this.versions?.stepped(status);
+    this.versions?.stepped?.(status);
     this.differences.stepped(status, this.#faults.isActive);
     if (role === 'leader' && membership.outgoing.length > 0 && membership.index !== this.#lastJoint) {
       this.#lastJoint = membership.index;

@@ -62,8 +62,13 @@ export class Process implements Clock {
     return this.#floor;
   }
 
-  /** A clock that continues while the machine is suspended. */
+  /** A run with a versioned definition replaces this method with a clock that jumps. */
   wallNow(): number {
+    return this.steadyNow();
+  }
+
+  /** A clock that never jumps, and continues while the machine is suspended. */
+  steadyNow(): number {
     return this.#wallStart + this.#agenda.now * this.#profile.clockRate;
   }
 

@@ -21,8 +21,10 @@ export const serialize = (command: unknown): Uint8Array => new TextEncoder().enc
 export const versionOf = (configuration: Entry | undefined): number =>
   configuration === undefined ? 0 : (decodeConfiguration(configuration.data).commandVersion ?? 0);
 
-export const isMigration = (configuration: Entry): boolean =>
-  (JSON.parse(new TextDecoder().decode(configuration.data)) as { switch?: string }).switch === 'migrate';
+export const switchKindOf = (configuration: Entry): 'initial' | 'migrate' | undefined =>
+  (JSON.parse(new TextDecoder().decode(configuration.data)) as { switch?: 'initial' | 'migrate' }).switch;
+
+export const isMigration = (configuration: Entry): boolean => switchKindOf(configuration) === 'migrate';
 
 interface ModelOptions extends RuleOptions {
   /** `emptyIndex` is the last index at which there was no object. */

@@ -2,13 +2,10 @@ import { CommandVersionError, InvalidArgumentError } from '@raft/core';
 import type { NodeId, NodeStatus } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import { simulatedChecks } from '@raft/core/internal';
-import { participants } from '../node/checks/agreement.js';
 import type { AppliedCommand } from '../node/checks/invariants.js';
-import type { LoadScene } from '../node/clients/caller.js';
 import { replay } from '../node/cluster/machine.js';
 import { createHash } from '../node/cluster/marked-store.js';
-import type { Deployed, World } from '../node/cluster/member.js';
-import type { NodeScene } from '../node/faults/scene.js';
+import type { Deployed } from '../node/cluster/member.js';
 import { drawProfile } from '../node/profile.js';
 import type { Profile } from '../node/profile.js';
 import { SituationCounter } from '../shared/coverage.js';
@@ -22,6 +19,8 @@ import { Model, parse, serialize, versionOf } from './model.js';
 import { Operator } from './operator.js';
 import { createRelease, deadlineOf, KEYS, NEWEST, SINCE } from './reminders.js';
 import type { Box, Command, Key, Release, Reminder } from './reminders.js';
+import { awaitSwitch, until } from './run.js';
+import type { VersionedRun, VersionedScene } from './run.js';
 import { checkTimes, endsWithWrongTime } from './times.js';
 import { WallClocks } from './wall-clocks.js';
 
@@ -83,13 +82,11 @@ export function drawVersionsProfile(rng: Rng, nodes: number | undefined): Profil
   return { ...profile, faults, features, plantsDifferences: false, hasNamedCommands: false };
 }
 
-type Scene = LoadScene & Omit<World, 'versions'> & Pick<NodeScene, 'writeThrough'>;
-
 /** Runs the releases of `reminders.ts` in the node simulator, and checks their switches, times and alarms. */
-export class Versions {
+export class Versions implements VersionedRun {
   readonly application: RemindersApplication;
   readonly counts: Record<string, number> = {};
-  readonly #scene: Scene;
+  readonly #scene: VersionedScene;
   readonly #rng: Rng;
   readonly #operator: Operator;
   readonly #clocks: WallClocks;
@@ -107,7 +104,7 @@ export class Versions {
   #seenConfigurations = 0;
   #isOver = (): boolean => false;
 
-  constructor(scene: Scene, profile: Profile, rng: Rng) {
+  constructor(scene: VersionedScene, profile: Profile, rng: Rng) {
     this.#scene = scene;
     this.#rng = rng;
     this.#operator = new Operator(scene, rng.fork(), () => this.#version);
@@ -186,12 +183,7 @@ export class Versions {
   /** Without faults, the cluster must reach the newest version, and fire every alarm. */
   async finish(): Promise<void> {
     const scene = this.#scene;
-    const timeoutMs =
-      40 * scene.profile.node.electionTimeoutMs.max + (this.#migrations.lastFault ? SWITCH_RETRY_MS : 0);
-    const isSwitched = (status = scene.leader?.status): boolean =>
-      status !== undefined &&
-      participants(scene.members, status).every((one) => one.status?.stateMachineVersion?.active === NEWEST);
-    await this.#until(`the cluster does not switch to version ${NEWEST}`, timeoutMs, isSwitched);
+    await awaitSwitch(scene, NEWEST, this.#migrations.lastFault ? SWITCH_RETRY_MS : 0);
     // Two correct voters overrule a wrong clock, so it must not delay any alarm.
     const overruled = (scene.leader?.voters.length ?? 0) > 2 ? this.#clocks.onlyWrongClock(scene.now) : undefined;
     const time = Math.min(...scene.members.filter(({ id }) => id !== overruled).map(({ id }) => this.#clocks.now(id)));
@@ -201,7 +193,12 @@ export class Versions {
     const last = Math.max(0, ...this.#deadlines());
     this.#clocks.advanceTo(last);
     await this.#awaitAlarms(last);
-    await this.#until('the status still shows failing alarms', this.#alarmTimeoutMs, () => this.#failingAlarms === 0);
+    await until(
+      this.#scene,
+      'the status still shows failing alarms',
+      this.#alarmTimeoutMs,
+      () => this.#failingAlarms === 0,
+    );
   }
 
   get #alarmTimeoutMs(): number {
@@ -233,7 +230,8 @@ export class Versions {
   async #repairAlarms(time: number): Promise<void> {
     const boxes = KEYS.map((key) => this.#box(key));
     const stuck = boxes.filter((box) => box.jam?.retryMs === 0 && (deadlineOf(box) ?? Infinity) <= time).length;
-    await this.#until(
+    await until(
+      this.#scene,
       `the status omits some of ${stuck} failing alarms`,
       this.#alarmTimeoutMs,
       () => this.#failingAlarms >= stuck,
@@ -245,7 +243,7 @@ export class Versions {
   async #awaitAlarms(time: number): Promise<void> {
     const overdue = (): number => this.#deadlines().filter((at) => at <= time).length;
     for (let count; (count = overdue()) > 0;)
-      await this.#until(`${count} overdue alarms do not fire`, this.#alarmTimeoutMs, () => overdue() < count);
+      await until(this.#scene, `${count} overdue alarms do not fire`, this.#alarmTimeoutMs, () => overdue() < count);
   }
 
   #deadlines(): number[] {
@@ -257,16 +255,6 @@ export class Versions {
     const applied = this.#scene.members.map(({ status }) => status?.appliedIndex ?? 0);
     const { machine } = this.#scene.members[applied.indexOf(Math.max(...applied))]!;
     return machine.query(['show', key]) as Box;
-  }
-
-  async #until(failure: string, timeoutMs: number, condition: () => boolean): Promise<void> {
-    const scene = this.#scene;
-    for (
-      const deadline = scene.now + timeoutMs;
-      !condition();
-      await scene.sleep(scene.profile.node.heartbeatIntervalMs)
-    )
-      must(scene.now < deadline, () => failure);
   }
 
   #drawCommand(tag: number): Command {

@@ -56,8 +56,8 @@ export class HealthChecks {
   #checkHang({ id, healthy }: NodeStatus, hungSince: number | undefined): void {
     const { min, max } = this.#options.electionTimeoutMs;
     const { pauses } = this.#process;
-    // Use the wall clock, which does not jump, to measure how long the node has had to detect the hang.
-    const at = this.#process.wallNow();
+    // Use a clock that does not jump to measure how long the node has had to detect the hang.
+    const at = this.#process.steadyNow();
     if (hungSince === undefined || this.#process.now() < hungSince + max) this.#overdue = undefined;
     else if (this.#overdue?.pauses !== pauses) this.#overdue = { at, pauses };
     else must(!healthy || at < this.#overdue.at + min, () => `${id} reports healthy while its state machine hangs`);

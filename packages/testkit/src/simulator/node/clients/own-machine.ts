@@ -1,4 +1,4 @@
-import { traitsOf } from '@raft/core/internal';
+import { CommandVersionError } from '@raft/core';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import { checkLogOrder } from '../../../checker/log-order.js';
 import { checkSequential } from '../../../checker/sequential.js';
@@ -48,11 +48,7 @@ export class OwnApplication implements Application {
   }
 
   createMachine(now = (): number => 0): Machine {
-    const machine = this.own.create();
-    // The simulator adds a tag to each command, and replays the log without a node.
-    if (traitsOf(machine).versions !== undefined)
-      throw new RangeError('cannot simulate a definition with a version; use testStateMachine and stateMachineSuite');
-    return withWallClock(new TaggedMachine(machine), now);
+    return withWallClock(new TaggedMachine(this.own.create()), now);
   }
 
   createClient(...[name, rng, scene]: Parameters<Application['createClient']>): SimulatedClient {
@@ -205,6 +201,14 @@ class OwnMachineClient extends SimulatedClient {
 
 async function answers(machine: Machine, queries: readonly unknown[]): Promise<string[]> {
   const all: string[] = [];
-  for (const query of queries) all.push(describe(await machine.query(query)));
+  for (const query of queries) {
+    try {
+      all.push(describe(await machine.query(query)));
+    } catch (error) {
+      // The query belongs to a version that is not active yet.
+      if (!(error instanceof CommandVersionError)) throw error;
+      all.push(describe(error));
+    }
+  }
   return all;
 }

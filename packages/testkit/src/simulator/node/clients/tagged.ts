@@ -35,6 +35,17 @@ export type AnyMachine = StateMachine<unknown, unknown, unknown, unknown>;
 export const encodeFor = ({ codec }: AnyMachine, command: unknown): Uint8Array =>
   codec === undefined ? (command as Uint8Array) : codec.encode(command);
 
+/** The node through which the machine under test proposes its own commands. */
+export const taggingNode = (node: AttachContext['node'], machine: AnyMachine): AttachContext['node'] => ({
+  id: node.id,
+  on: node.on.bind(node),
+  status: () => node.status(),
+  propose: async (command, options) => {
+    const placed = await node.propose(tagged(MACHINE_TAG, encodeFor(machine, command)), options);
+    return (placed as PlacedResult).result;
+  },
+});
+
 /** Wraps the machine under test. It strips the number of each command, and adds the log index to each result. */
 export class TaggedMachine implements Machine {
   readonly resultCodec?: Codec<unknown>;
@@ -52,16 +63,7 @@ export class TaggedMachine implements Machine {
   }
 
   attach({ node, ...rest }: AttachContext): () => void {
-    const own: AttachContext['node'] = {
-      id: node.id,
-      on: node.on.bind(node),
-      status: () => node.status(),
-      propose: async (command, options) => {
-        const placed = await node.propose(tagged(MACHINE_TAG, encodeFor(this.#inner, command)), options);
-        return (placed as PlacedResult).result;
-      },
-    };
-    return this.#inner.attach?.({ ...rest, node: own }) ?? (() => {});
+    return this.#inner.attach?.({ ...rest, node: taggingNode(node, this.#inner) }) ?? (() => {});
   }
 
   apply(entries: readonly Applied<Uint8Array>[]): readonly PlacedResult[] | Promise<readonly PlacedResult[]> {

@@ -42,12 +42,12 @@ export interface Deployed {
 }
 
 /** The events that a member reports in a run with a versioned definition. */
-interface VersionChecks {
+export interface VersionChecks {
   /** Returns the release that a new process runs. `id` is undefined for a node outside the cluster. */
   deploy(id: NodeId | undefined, process: Process): Deployed;
   logged(id: NodeId, event: unknown, message: string): void;
   /** Whether the node was right to exit, because its release is too old. */
-  isRefusal(id: NodeId, error: unknown): boolean;
+  isRefusal?(id: NodeId, error: unknown): boolean;
 }
 
 /** The simulation as a member sees it. */
@@ -270,7 +270,7 @@ export class NodeMember implements NodeVictim {
   #exitedUnexpectedly(process: Process, why: unknown): void {
     if (process !== this.#process || this.#state !== 'up') return;
     this.#note(() => 'exits');
-    if (this.#world.versions?.isRefusal(this.id, why) !== true && !this.#mayFail) {
+    if (this.#world.versions?.isRefusal?.(this.id, why) !== true && !this.#mayFail) {
       const message = `${this.id} shut down without a disk failure: ${messageOf(why)}`;
       this.#world.violated(new Violation(message, { cause: why }));
     }

@@ -1,0 +1,60 @@
+import { CommandRejectedError } from '@raft/core';
+import type { CommandVersions } from '@raft/core';
+import { traitsOf, withTraits } from '@raft/core/internal';
+import { TaggedMachine, taggingNode, untagged } from '../node/clients/tagged.js';
+import type { AnyMachine } from '../node/clients/tagged.js';
+import { watchMachine } from '../node/cluster/machine.js';
+import type { Machine } from '../node/cluster/machine.js';
+import type { Deployed } from '../node/cluster/member.js';
+
+/**
+ * Like {@link TaggedMachine}, but also translates the traits through which a node drives a definition with a `version`. It
+ * ignores `automatic: false`. While `runsAlarms` returns false, the proposal of an alarm is dropped and never settles.
+ */
+export function tagDefinition(instance: AnyMachine, runsAlarms: () => boolean): Deployed {
+  const own = traitsOf(instance);
+  const { commandNames, indexWaits, versions } = own;
+  const codec = instance.codec!;
+  const decode = (bytes: unknown): unknown => codec.decode(untagged(bytes as Uint8Array));
+  const commandVersions: CommandVersions<Uint8Array> | undefined = versions && {
+    ...versions.commandVersions,
+    automatic: versions.commandVersions.latest,
+    of: (bytes) => versions.commandVersions.of(decode(bytes) as never),
+  };
+  const traits: typeof own = {
+    ...own,
+    commandNames: commandNames && { ...commandNames, of: (bytes) => commandNames.of(decode(bytes)) },
+    indexWaits: indexWaits && {
+      ...indexWaits,
+      ofCommand: (bytes, index) => indexWaits.ofCommand(decode(bytes), index),
+    },
+    versions: versions && {
+      ...versions,
+      commandVersions: commandVersions!,
+      attach(context) {
+        const node = taggingNode(context.node, instance);
+        const propose = async (command: unknown): Promise<unknown> => {
+          const result = await (runsAlarms() ? node.propose(command) : new Promise(() => {}));
+          if (result instanceof CommandRejectedError) throw result;
+          return result;
+        };
+        return versions.attach({ ...context, node: { ...node, propose } });
+      },
+    },
+  };
+  const members: Partial<Machine> = {
+    ...(commandVersions && { commandVersions }),
+    codec: {
+      encode(bytes) {
+        // The definition's codec rejects the commands that this release cannot run.
+        codec.encode(decode(bytes));
+        return bytes;
+      },
+      decode: (bytes) => bytes,
+    },
+    ...(instance.digest && { digest: instance.digest.bind(instance) }),
+  };
+  // Spread syntax needs a plain object.
+  const machine = watchMachine(new TaggedMachine(instance), { applied() {} });
+  return { machine, forNode: (wrapped) => withTraits({ ...wrapped, ...members }, traits) };
+}
