@@ -7,7 +7,14 @@ import { isLong } from '../support/tier.js';
 const program = fileURLToPath(new URL('../../packages/testkit/dist/simulator/main.js', import.meta.url));
 
 // In the gate, deployment.slow.test.ts and versions.slow.test.ts cover these levels.
-const longOnly = { membership: 20, recovery: 5, scratch: 10, 'node-versions': 20, 'membership-versions': 5 };
+const longOnly = {
+  membership: 20,
+  recovery: 5,
+  scratch: 10,
+  'node-versions': 20,
+  'node-tables': 20,
+  'membership-versions': 5,
+};
 
 // A few seeds end before inlining pays off.
 const nodeFlags = isLong ? [] : ['--no-turbo-inlining'];

@@ -103,7 +103,7 @@ export const holdsForSwitch = (state: Leader): boolean =>
 export const logsTime = ({ configuration, options: { versionedFrom } }: RaftState): boolean =>
   versionedFrom !== undefined && supportsVersion(configuration.commandVersion ?? 0, versionedFrom);
 
-/** Whether commands have to wait until the host has compared its clock with those of the other voters. */
+/** Whether commands have to wait until the host has compared the voters' clocks. */
 export const awaitsTime = (state: RaftState): boolean => state.logTime === undefined && logsTime(state);
 
 /** Reads wait for a switch too, so that the first call to a new or restarted node does not see a version that is about to end. */

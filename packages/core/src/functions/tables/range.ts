@@ -26,7 +26,7 @@ export interface Range extends Bounds {
 /** '0' is the character after '/'. */
 export const boundsOf = ({ name }: TableSchema): Bounds => ({ low: idOf(name, ''), high: `${name}0` });
 
-/** Subscriptions are filed by the first part that they match, so a write need not look at those of other users. */
+/** Subscriptions are filed by the first part that they match, so a write need not look at other users' ranges. */
 export const scopeOf = (order: string, firstPart: string = ''): string => `/${order}/${firstPart}`;
 
 export function rangeOf(table: TableSchema, options: ListOptions): Range {

@@ -61,6 +61,7 @@ export class VersionedState {
     if (model === undefined) throw this.#lacks('the snapshot has', version);
     const store = this.#open(model);
     if (isUsed) await store.restore(body);
+    if (this.store.isBuilding?.() === true) this.store.close();
     this.time.restore(time);
     this.isUsed = isUsed;
     this.#activate(version, model, store);
