@@ -191,3 +191,19 @@ test('a comparison does not wait for a member that is removed before it gets the
   await t.clock.advance(500);
   expect(t.node(leader).status().stateMachineVersion?.active).toBe(1);
 });
+
+test('a member that is rolled back before the leader notices is not reported as faulty', async () => {
+  await start(v1);
+  await t.deploy(v2With({ automatic: false }));
+  const [leader, follower] = [t.leader(), t.leader() === '1' ? '2' : '1'];
+  const transport = t.cluster.transport(leader);
+  const send = transport.send.bind(transport);
+  transport.send = (group, messages) =>
+    send(
+      group,
+      messages.filter(({ to, type }) => to !== follower || type !== 'appendEntries'),
+    );
+  await t.restart(follower, v1);
+  await expect(t.propose(leader, 'hold', 'a', '1')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  expect([errorOfLeader(), t.errors()]).toEqual([expect.stringContaining('rolled back'), []]);
+});

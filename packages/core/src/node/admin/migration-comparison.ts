@@ -11,6 +11,7 @@ import type { RemoteCaller } from './incoming-calls.js';
 import type { MemberCalls } from './member-calls.js';
 import type { CallOutcome, OutgoingOptions } from './outgoing-calls.js';
 import type { Applier } from '../commands/applier.js';
+import { latestOf } from '../machine/versions.js';
 import type { MigrationDigest, Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import { encodeSessionEntry } from '../sessions/entries.js';
@@ -108,6 +109,7 @@ export class MigrationComparison {
     const isCanceled = (): boolean => this.#isStopped;
     if (marker === undefined || version === undefined)
       return void versions.rehearse(isCanceled).catch(describeThrown).then(caller.resolve);
+    if (version > latestOf(versions)) return caller.reject(new AbortedError('it has been rolled back'));
     if (!versions.known.includes(version))
       return caller.resolve(`its release skips version ${version}; deploy the same release to all members`);
     let timer: Timer | undefined;
