@@ -60,7 +60,7 @@ export async function run(values, directory) {
   return { results, tables: loads.map((load) => summarize(results.filter((result) => result.load === load))) };
 }
 
-/** @type {(values: Values, directory: string) => Subject[]} */
+/** @type {(values: Values, directory: string) => Promise<Subject[]>} */
 async function subjectsOf(values, directory) {
   const binary = values.hashicorp ? buildHashicorp(directory) : undefined;
   const checkouts = checkoutsOf(values.against, directory);

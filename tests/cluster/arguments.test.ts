@@ -228,6 +228,11 @@ const table: Record<string, Row[]> = {
     ['commands is required', { commands: undefined }],
     ['are reserved', { commands: { $delete() {} } }],
   ]),
+  defineTables: optionRows({ version: 1, tables: {}, commands: {}, queries: {} }, [
+    ['commands is required', { commands: undefined }],
+    ['invalid tables', { tables: [] }],
+  ]),
+  table: [['table takes no arguments', 'orders']],
   defineStateMachine: optionRows({ initial: {}, commands: {}, queries: {} }, [
     ['commands is required', { commands: undefined }],
     ['queries.total is not a function', { queries: { total: 1 } }],

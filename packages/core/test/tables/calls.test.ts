@@ -11,7 +11,7 @@ let t: Tickets;
 let machine: StateMachine;
 afterEach(() => t.cluster.end());
 
-const tables = { a: table<Row>().index('n', (row) => [row.n]), b: table() };
+const tables = { a: table<Row>().index('n', (row: Row) => [row.n]), b: table() };
 const write = (code: (db: Db) => unknown) => t.propose('1', ...script(code));
 const read = (code: (db: Db) => unknown) => t.read('1', ...script(code));
 const times = <T>(length: number, each: (n: number) => T) => Array.from({ length }, (_, n) => each(n));
@@ -93,7 +93,7 @@ test('a custom codec that loses a value rejects the command', async () => {
 
 test('a command that alternates lists and inserts indexes each row only twice', async () => {
   let calls = 0;
-  await start({ tables: { a: table<Row>().index('n', (row) => (calls++, [row.n])) } });
+  await start({ tables: { a: table<Row>().index('n', (row: Row) => (calls++, [row.n])) } });
   calls = 0;
   await write((db) =>
     times(
@@ -106,7 +106,7 @@ test('a command that alternates lists and inserts indexes each row only twice', 
 
 test('an index that depends on an outside value is reported, and lists no deleted row', async () => {
   let offset = 0;
-  await start({ tables: { a: table<Row>().index('n', (row) => [row.n + offset]) } });
+  await start({ tables: { a: table<Row>().index('n', (row: Row) => [row.n + offset]) } });
   offset++;
   await write((db) => db.a.delete('x'));
   expect(await read((db) => db.a.list({ index: 'n', limit: 9 }))).toEqual({ items: [] });
@@ -149,7 +149,7 @@ test('a change to the argument of set is reported, unless that is a row or is se
 
 test('a stored row that an index rejects is reported and omitted, and can be repaired', async () => {
   await start();
-  await t.restart('1', scripted({ tables: { a: table<Row>().index('m', (row) => [row.m]) } }));
+  await t.restart('1', scripted({ tables: { a: table<Row>().index('m', (row: Row) => [row.m]) } }));
   const list = (db: Db) => keysOf(db.a.list({ index: 'm', limit: 9 }));
   expect(await write(list)).toEqual([]);
   await write((db) => (db.a.get('x').m = 1));

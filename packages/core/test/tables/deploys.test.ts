@@ -9,7 +9,7 @@ import type { Db, Row } from './support.js';
 
 let t: Tickets;
 
-const a = table<Row>().index('n', (row) => [row.n]);
+const a = table<Row>().index('n', (row: Row) => [row.n]);
 const first = scripted({ tables: { a, b: table() } });
 const next = (definition: object) =>
   scripted({ version: 2, previous: first, tables: { a, b: table() }, ...definition });

@@ -38,7 +38,11 @@ class PlainTable<Of extends Row> implements ShopTable<Of> {
     const found: { key: string; row: Of; parts: Parts }[] = [];
     for (const [key, row] of this.rows) {
       const value = index === undefined ? [] : indexes[index]!(row as Row as Order);
-      if (value !== false && compare(match, value) === 0 && (from === undefined || value[match.length]! >= from))
+      if (
+        value !== false &&
+        compare(match, value) === 0 &&
+        (from === undefined || from === null || value[match.length]! >= from)
+      )
         found.push({ key, row, parts: [...value, key] });
     }
     found.sort((a, b) => compare(a.parts, b.parts) * (reverse ? -1 : 1));
