@@ -92,6 +92,16 @@ function $leaveMessage(reader, outerLength, end, endTag) {
         throw $Error("missing end group");
 }
 
+function $assign(message, properties) {
+    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+            message[keys[i]] = properties[keys[i]];
+}
+
+function $readerOf(source) {
+    return source instanceof $Reader ? source : $Reader.create(source);
+}
+
 function $isNonZero(value) {
     return typeof value === "object" ? value.low || value.high : value !== 0;
 }
@@ -172,6 +182,8 @@ function withSharedChecks(code) {
       /\$Object\.defineProperty\((.+), \{\s+get: \$util\.oneOfGetter\(\$oneOfFields = (.+)\),[^}]+\}\)/g,
       '$$defineOneOf($1, $2)',
     )
+    .replaceAll(/for \(let keys = \$Object\.keys\(properties\).+\n.+\n.+/g, '$$assign(this, properties);')
+    .replaceAll(/if \(!\(reader instanceof \$Reader\)\)\n.+/g, 'reader = $$readerOf(reader);')
     .replaceAll(/ +let \$oneOfFields;\n\n?/g, '')
     .replaceAll('$Object.hasOwnProperty.call(', '$$hasOwn.call(');
   return replaceAll(text, '\nconst $root =', `${boundsChecks}\nconst $root =`);

@@ -69,6 +69,16 @@ function $leaveMessage(reader, outerLength, end, endTag) {
         throw $Error("missing end group");
 }
 
+function $assign(message, properties) {
+    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+            message[keys[i]] = properties[keys[i]];
+}
+
+function $readerOf(source) {
+    return source instanceof $Reader ? source : $Reader.create(source);
+}
+
 function $isNonZero(value) {
     return typeof value === "object" ? value.low || value.high : value !== 0;
 }
@@ -98,9 +108,7 @@ export const raft = $root.raft = (() => {
             const Envelope = function (properties) {
                 this.messages = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Envelope.prototype.version = 0;
@@ -124,8 +132,7 @@ export const raft = $root.raft = (() => {
             };
 
             Envelope.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -185,9 +192,7 @@ export const raft = $root.raft = (() => {
 
             const Message = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Message.prototype.from = "";
@@ -251,8 +256,7 @@ export const raft = $root.raft = (() => {
             };
 
             Message.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -398,9 +402,7 @@ export const raft = $root.raft = (() => {
             const RequestVote = function (properties) {
                 this.memberVersions = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RequestVote.prototype.preVote = false;
@@ -445,8 +447,7 @@ export const raft = $root.raft = (() => {
             };
 
             RequestVote.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -569,9 +570,7 @@ export const raft = $root.raft = (() => {
 
             const MemberVersion = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             MemberVersion.prototype.id = "";
@@ -591,8 +590,7 @@ export const raft = $root.raft = (() => {
             };
 
             MemberVersion.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -645,9 +643,7 @@ export const raft = $root.raft = (() => {
             const RequestVoteResponse = function (properties) {
                 this.memberVersions = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RequestVoteResponse.prototype.preVote = false;
@@ -683,8 +679,7 @@ export const raft = $root.raft = (() => {
             };
 
             RequestVoteResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -781,9 +776,7 @@ export const raft = $root.raft = (() => {
             const AppendEntries = function (properties) {
                 this.memberVersions = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             AppendEntries.prototype.prevLogIndex = 0;
@@ -825,8 +818,7 @@ export const raft = $root.raft = (() => {
             };
 
             AppendEntries.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -929,9 +921,7 @@ export const raft = $root.raft = (() => {
 
             const AppendEntriesResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             AppendEntriesResponse.prototype.round = 0;
@@ -984,8 +974,7 @@ export const raft = $root.raft = (() => {
             };
 
             AppendEntriesResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1111,9 +1100,7 @@ export const raft = $root.raft = (() => {
 
             const Rejection = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Rejection.prototype.prevLogIndex = 0;
@@ -1136,8 +1123,7 @@ export const raft = $root.raft = (() => {
             };
 
             Rejection.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1198,9 +1184,7 @@ export const raft = $root.raft = (() => {
 
             const InstallSnapshot = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             InstallSnapshot.prototype.round = 0;
@@ -1235,8 +1219,7 @@ export const raft = $root.raft = (() => {
             };
 
             InstallSnapshot.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1330,9 +1313,7 @@ export const raft = $root.raft = (() => {
 
             const InstallSnapshotResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             InstallSnapshotResponse.prototype.round = 0;
@@ -1364,8 +1345,7 @@ export const raft = $root.raft = (() => {
             };
 
             InstallSnapshotResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1453,9 +1433,7 @@ export const raft = $root.raft = (() => {
 
             const TimeoutNow = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TimeoutNow.encode = function (message, writer, _depth) {
@@ -1468,8 +1446,7 @@ export const raft = $root.raft = (() => {
             };
 
             TimeoutNow.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -1500,9 +1477,7 @@ export const raft = $root.raft = (() => {
 
             const ReadIndex = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReadIndex.prototype.id = 0;
@@ -1534,8 +1509,7 @@ export const raft = $root.raft = (() => {
             };
 
             ReadIndex.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1601,9 +1575,7 @@ export const raft = $root.raft = (() => {
 
             const ReadIndexResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReadIndexResponse.prototype.id = 0;
@@ -1632,8 +1604,7 @@ export const raft = $root.raft = (() => {
             };
 
             ReadIndexResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1690,9 +1661,7 @@ export const raft = $root.raft = (() => {
 
             const Propose = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Propose.prototype.id = 0;
@@ -1712,8 +1681,7 @@ export const raft = $root.raft = (() => {
             };
 
             Propose.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1765,9 +1733,7 @@ export const raft = $root.raft = (() => {
 
             const ProposeResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ProposeResponse.prototype.id = 0;
@@ -1796,8 +1762,7 @@ export const raft = $root.raft = (() => {
             };
 
             ProposeResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1876,9 +1841,7 @@ export const raft = $root.raft = (() => {
 
             const SnapshotMeta = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SnapshotMeta.prototype.last = null;
@@ -1901,8 +1864,7 @@ export const raft = $root.raft = (() => {
             };
 
             SnapshotMeta.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -1957,9 +1919,7 @@ export const raft = $root.raft = (() => {
 
             const GroupIdentity = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GroupIdentity.prototype.groupId = "";
@@ -1988,8 +1948,7 @@ export const raft = $root.raft = (() => {
             };
 
             GroupIdentity.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2069,9 +2028,7 @@ export const raft = $root.raft = (() => {
             const Hello = function (properties) {
                 this.identities = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Hello.prototype.version = 0;
@@ -2125,8 +2082,7 @@ export const raft = $root.raft = (() => {
             };
 
             Hello.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2285,9 +2241,7 @@ export const raft = $root.raft = (() => {
             const HelloReply = function (properties) {
                 this.identities = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             HelloReply.prototype.accepted = false;
@@ -2332,8 +2286,7 @@ export const raft = $root.raft = (() => {
             };
 
             HelloReply.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2453,9 +2406,7 @@ export const raft = $root.raft = (() => {
 
             const RecordedAddress = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RecordedAddress.prototype.address = "";
@@ -2475,8 +2426,7 @@ export const raft = $root.raft = (() => {
             };
 
             RecordedAddress.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2529,9 +2479,7 @@ export const raft = $root.raft = (() => {
             const CallBatch = function (properties) {
                 this.calls = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CallBatch.prototype.calls = $util.emptyArray;
@@ -2549,8 +2497,7 @@ export const raft = $root.raft = (() => {
             };
 
             CallBatch.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -2592,9 +2539,7 @@ export const raft = $root.raft = (() => {
 
             const Call = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Call.prototype.id = 0;
@@ -2617,8 +2562,7 @@ export const raft = $root.raft = (() => {
             };
 
             Call.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2680,9 +2624,7 @@ export const raft = $root.raft = (() => {
             const ReplyBatch = function (properties) {
                 this.replies = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReplyBatch.prototype.replies = $util.emptyArray;
@@ -2700,8 +2642,7 @@ export const raft = $root.raft = (() => {
             };
 
             ReplyBatch.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -2743,9 +2684,7 @@ export const raft = $root.raft = (() => {
 
             const Reply = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Reply.prototype.id = 0;
@@ -2770,8 +2709,7 @@ export const raft = $root.raft = (() => {
             };
 
             Reply.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2828,9 +2766,7 @@ export const raft = $root.raft = (() => {
 
             const HardState = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             HardState.prototype.term = 0;
@@ -2856,8 +2792,7 @@ export const raft = $root.raft = (() => {
             };
 
             HardState.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -2927,9 +2862,7 @@ export const raft = $root.raft = (() => {
 
             const LogPosition = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             LogPosition.prototype.index = 0;
@@ -2949,8 +2882,7 @@ export const raft = $root.raft = (() => {
             };
 
             LogPosition.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3002,9 +2934,7 @@ export const raft = $root.raft = (() => {
 
             const StoreIdentity = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StoreIdentity.prototype.clusterId = "";
@@ -3030,8 +2960,7 @@ export const raft = $root.raft = (() => {
             };
 
             StoreIdentity.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3101,9 +3030,7 @@ export const raft = $root.raft = (() => {
 
             const StoreHeader = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StoreHeader.prototype.identity = null;
@@ -3138,8 +3065,7 @@ export const raft = $root.raft = (() => {
             };
 
             StoreHeader.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3227,9 +3153,7 @@ export const raft = $root.raft = (() => {
 
             const StoredSnapshot = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StoredSnapshot.prototype.id = 0;
@@ -3249,8 +3173,7 @@ export const raft = $root.raft = (() => {
             };
 
             StoredSnapshot.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3299,9 +3222,7 @@ export const raft = $root.raft = (() => {
 
             const SegmentHeader = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SegmentHeader.prototype.identity = null;
@@ -3336,8 +3257,7 @@ export const raft = $root.raft = (() => {
             };
 
             SegmentHeader.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3422,9 +3342,7 @@ export const raft = $root.raft = (() => {
 
             const BatchControl = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             BatchControl.prototype.hardState = null;
@@ -3450,8 +3368,7 @@ export const raft = $root.raft = (() => {
             };
 
             BatchControl.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3512,9 +3429,7 @@ export const raft = $root.raft = (() => {
 
             const SnapshotHeader = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SnapshotHeader.prototype.identity = null;
@@ -3546,8 +3461,7 @@ export const raft = $root.raft = (() => {
             };
 
             SnapshotHeader.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3627,9 +3541,7 @@ export const raft = $root.raft = (() => {
             const DirectoryChange = function (properties) {
                 this.files = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             DirectoryChange.prototype.what = "";
@@ -3650,8 +3562,7 @@ export const raft = $root.raft = (() => {
             };
 
             DirectoryChange.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3703,9 +3614,7 @@ export const raft = $root.raft = (() => {
             const FileChange = function (properties) {
                 this.writes = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             FileChange.prototype.name = "";
@@ -3732,8 +3641,7 @@ export const raft = $root.raft = (() => {
             };
 
             FileChange.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3802,9 +3710,7 @@ export const raft = $root.raft = (() => {
 
             const FileWrite = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             FileWrite.prototype.offset = 0;
@@ -3827,8 +3733,7 @@ export const raft = $root.raft = (() => {
             };
 
             FileWrite.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -3896,9 +3801,7 @@ export const raft = $root.raft = (() => {
                 this.returning = [];
                 this.commandNames = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Configuration.prototype.voters = $util.emptyArray;
@@ -3946,8 +3849,7 @@ export const raft = $root.raft = (() => {
             };
 
             Configuration.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -4052,9 +3954,7 @@ export const raft = $root.raft = (() => {
 
                 const Address = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Address.prototype.nodeId = "";
@@ -4074,8 +3974,7 @@ export const raft = $root.raft = (() => {
                 };
 
                 Address.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -4127,9 +4026,7 @@ export const raft = $root.raft = (() => {
 
                 const Store = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Store.prototype.nodeId = "";
@@ -4149,8 +4046,7 @@ export const raft = $root.raft = (() => {
                 };
 
                 Store.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -4202,9 +4098,7 @@ export const raft = $root.raft = (() => {
 
                 const CommandNames = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 CommandNames.prototype.nodeId = "";
@@ -4224,8 +4118,7 @@ export const raft = $root.raft = (() => {
                 };
 
                 CommandNames.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -4295,9 +4188,7 @@ export const kv = $root.kv = (() => {
             const CallBatch = function (properties) {
                 this.calls = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CallBatch.prototype.calls = $util.emptyArray;
@@ -4315,8 +4206,7 @@ export const kv = $root.kv = (() => {
             };
 
             CallBatch.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -4358,9 +4248,7 @@ export const kv = $root.kv = (() => {
 
             const Call = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Call.prototype.id = 0;
@@ -4383,8 +4271,7 @@ export const kv = $root.kv = (() => {
             };
 
             Call.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -4443,9 +4330,7 @@ export const kv = $root.kv = (() => {
             const ReplyBatch = function (properties) {
                 this.replies = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReplyBatch.prototype.replies = $util.emptyArray;
@@ -4463,8 +4348,7 @@ export const kv = $root.kv = (() => {
             };
 
             ReplyBatch.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -4506,9 +4390,7 @@ export const kv = $root.kv = (() => {
 
             const Reply = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Reply.prototype.id = 0;
@@ -4533,8 +4415,7 @@ export const kv = $root.kv = (() => {
             };
 
             Reply.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -4591,9 +4472,7 @@ export const kv = $root.kv = (() => {
 
             const Request = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Request.prototype.timeoutMs = 0;
@@ -4723,8 +4602,7 @@ export const kv = $root.kv = (() => {
             };
 
             Request.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -5020,9 +4898,7 @@ export const kv = $root.kv = (() => {
 
             const Response = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Response.prototype.error = null;
@@ -5137,8 +5013,7 @@ export const kv = $root.kv = (() => {
             };
 
             Response.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -5404,9 +5279,7 @@ export const kv = $root.kv = (() => {
             const BatchRequest = function (properties) {
                 this.requests = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             BatchRequest.prototype.requests = $util.emptyArray;
@@ -5424,8 +5297,7 @@ export const kv = $root.kv = (() => {
             };
 
             BatchRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -5468,9 +5340,7 @@ export const kv = $root.kv = (() => {
             const BatchResponse = function (properties) {
                 this.responses = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             BatchResponse.prototype.responses = $util.emptyArray;
@@ -5491,8 +5361,7 @@ export const kv = $root.kv = (() => {
             };
 
             BatchResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -5543,9 +5412,7 @@ export const kv = $root.kv = (() => {
 
             const Session = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Session.prototype.id = 0;
@@ -5571,8 +5438,7 @@ export const kv = $root.kv = (() => {
             };
 
             Session.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -5642,9 +5508,7 @@ export const kv = $root.kv = (() => {
 
             const Error = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Error.prototype.code = "";
@@ -5700,8 +5564,7 @@ export const kv = $root.kv = (() => {
             };
 
             Error.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -5839,9 +5702,7 @@ export const kv = $root.kv = (() => {
 
             const Command = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Command.prototype.set = null;
@@ -5896,8 +5757,7 @@ export const kv = $root.kv = (() => {
             };
 
             Command.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -6022,9 +5882,7 @@ export const kv = $root.kv = (() => {
 
             const EtcdOperation = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             EtcdOperation.prototype.range = null;
@@ -6052,8 +5910,7 @@ export const kv = $root.kv = (() => {
             };
 
             EtcdOperation.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -6112,9 +5969,7 @@ export const kv = $root.kv = (() => {
 
                 const Range = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Range.prototype.key = $util.newBuffer([]);
@@ -6164,8 +6019,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Range.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -6307,9 +6161,7 @@ export const kv = $root.kv = (() => {
 
                 const Put = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Put.prototype.key = $util.newBuffer([]);
@@ -6341,8 +6193,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Put.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -6430,9 +6281,7 @@ export const kv = $root.kv = (() => {
 
                 const DeleteRange = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 DeleteRange.prototype.key = $util.newBuffer([]);
@@ -6455,8 +6304,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 DeleteRange.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -6517,9 +6365,7 @@ export const kv = $root.kv = (() => {
 
                 const Compare = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Compare.prototype.key = $util.newBuffer([]);
@@ -6551,8 +6397,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Compare.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -6643,9 +6488,7 @@ export const kv = $root.kv = (() => {
                     this.success = [];
                     this.failure = [];
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Txn.prototype.compare = $util.emptyArray;
@@ -6671,8 +6514,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Txn.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message;
                     if (length === $undefined)
@@ -6733,9 +6575,7 @@ export const kv = $root.kv = (() => {
 
             const EtcdCompaction = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             EtcdCompaction.prototype.revision = 0;
@@ -6752,8 +6592,7 @@ export const kv = $root.kv = (() => {
             };
 
             EtcdCompaction.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -6798,9 +6637,7 @@ export const kv = $root.kv = (() => {
                 this.leases = [];
                 this.keys = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ExpireCommand.prototype.leases = $util.emptyArray;
@@ -6822,8 +6659,7 @@ export const kv = $root.kv = (() => {
             };
 
             ExpireCommand.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -6870,9 +6706,7 @@ export const kv = $root.kv = (() => {
 
                 const Lease = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Lease.prototype.id = 0;
@@ -6892,8 +6726,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Lease.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -6945,9 +6778,7 @@ export const kv = $root.kv = (() => {
 
                 const Key = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Key.prototype.key = $util.newBuffer([]);
@@ -6967,8 +6798,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Key.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -7023,9 +6853,7 @@ export const kv = $root.kv = (() => {
 
             const TickCommand = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TickCommand.prototype.previousIndex = 0;
@@ -7045,8 +6873,7 @@ export const kv = $root.kv = (() => {
             };
 
             TickCommand.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7098,9 +6925,7 @@ export const kv = $root.kv = (() => {
 
             const BackupRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             BackupRequest.prototype.id = 0;
@@ -7123,8 +6948,7 @@ export const kv = $root.kv = (() => {
             };
 
             BackupRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7185,9 +7009,7 @@ export const kv = $root.kv = (() => {
 
             const BackupResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             BackupResponse.prototype.id = 0;
@@ -7213,8 +7035,7 @@ export const kv = $root.kv = (() => {
             };
 
             BackupResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7284,9 +7105,7 @@ export const kv = $root.kv = (() => {
 
             const ReadLevel = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReadLevel.prototype.lease = null;
@@ -7314,8 +7133,7 @@ export const kv = $root.kv = (() => {
             };
 
             ReadLevel.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -7377,9 +7195,7 @@ export const kv = $root.kv = (() => {
 
             const GetRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GetRequest.prototype.key = $util.newBuffer([]);
@@ -7399,8 +7215,7 @@ export const kv = $root.kv = (() => {
             };
 
             GetRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7449,9 +7264,7 @@ export const kv = $root.kv = (() => {
 
             const GetResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GetResponse.prototype.found = false;
@@ -7483,8 +7296,7 @@ export const kv = $root.kv = (() => {
             };
 
             GetResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7572,9 +7384,7 @@ export const kv = $root.kv = (() => {
 
             const SetRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SetRequest.prototype.key = $util.newBuffer([]);
@@ -7597,8 +7407,7 @@ export const kv = $root.kv = (() => {
             };
 
             SetRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7656,9 +7465,7 @@ export const kv = $root.kv = (() => {
 
             const SetResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SetResponse.prototype.revision = 0;
@@ -7675,8 +7482,7 @@ export const kv = $root.kv = (() => {
             };
 
             SetResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7719,9 +7525,7 @@ export const kv = $root.kv = (() => {
 
             const DeleteRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             DeleteRequest.prototype.key = $util.newBuffer([]);
@@ -7741,8 +7545,7 @@ export const kv = $root.kv = (() => {
             };
 
             DeleteRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7791,9 +7594,7 @@ export const kv = $root.kv = (() => {
 
             const DeleteResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             DeleteResponse.prototype.existed = false;
@@ -7813,8 +7614,7 @@ export const kv = $root.kv = (() => {
             };
 
             DeleteResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7866,9 +7666,7 @@ export const kv = $root.kv = (() => {
 
             const SetTtlRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SetTtlRequest.prototype.key = $util.newBuffer([]);
@@ -7891,8 +7689,7 @@ export const kv = $root.kv = (() => {
             };
 
             SetTtlRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -7950,9 +7747,7 @@ export const kv = $root.kv = (() => {
 
             const SetTtlResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SetTtlResponse.prototype.existed = false;
@@ -7972,8 +7767,7 @@ export const kv = $root.kv = (() => {
             };
 
             SetTtlResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8025,9 +7819,7 @@ export const kv = $root.kv = (() => {
 
             const CompareAndSetRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CompareAndSetRequest.prototype.key = $util.newBuffer([]);
@@ -8061,8 +7853,7 @@ export const kv = $root.kv = (() => {
             };
 
             CompareAndSetRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8141,9 +7932,7 @@ export const kv = $root.kv = (() => {
 
             const CompareAndSetResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CompareAndSetResponse.prototype.swapped = false;
@@ -8163,8 +7952,7 @@ export const kv = $root.kv = (() => {
             };
 
             CompareAndSetResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8213,9 +8001,7 @@ export const kv = $root.kv = (() => {
 
             const ListRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListRequest.prototype.prefix = $util.newBuffer([]);
@@ -8244,8 +8030,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8322,9 +8107,7 @@ export const kv = $root.kv = (() => {
             const ListResponse = function (properties) {
                 this.items = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListResponse.prototype.items = $util.emptyArray;
@@ -8354,8 +8137,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8422,9 +8204,7 @@ export const kv = $root.kv = (() => {
 
             const KeyValue = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             KeyValue.prototype.key = $util.newBuffer([]);
@@ -8462,8 +8242,7 @@ export const kv = $root.kv = (() => {
             };
 
             KeyValue.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8570,9 +8349,7 @@ export const kv = $root.kv = (() => {
             const GetManyRequest = function (properties) {
                 this.keys = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GetManyRequest.prototype.keys = $util.emptyArray;
@@ -8593,8 +8370,7 @@ export const kv = $root.kv = (() => {
             };
 
             GetManyRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8643,9 +8419,7 @@ export const kv = $root.kv = (() => {
             const GetManyResponse = function (properties) {
                 this.items = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GetManyResponse.prototype.items = $util.emptyArray;
@@ -8666,8 +8440,7 @@ export const kv = $root.kv = (() => {
             };
 
             GetManyResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8721,9 +8494,7 @@ export const kv = $root.kv = (() => {
                 this.success = [];
                 this.failure = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TransactionRequest.prototype.compare = $util.emptyArray;
@@ -8752,8 +8523,7 @@ export const kv = $root.kv = (() => {
             };
 
             TransactionRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8817,9 +8587,7 @@ export const kv = $root.kv = (() => {
 
             const Comparison = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Comparison.prototype.key = $util.newBuffer([]);
@@ -8856,8 +8624,7 @@ export const kv = $root.kv = (() => {
             };
 
             Comparison.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -8942,9 +8709,7 @@ export const kv = $root.kv = (() => {
 
             const Operation = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Operation.prototype.get = null;
@@ -8975,8 +8740,7 @@ export const kv = $root.kv = (() => {
             };
 
             Operation.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -9042,9 +8806,7 @@ export const kv = $root.kv = (() => {
 
                 const Set = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Set.prototype.key = $util.newBuffer([]);
@@ -9070,8 +8832,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Set.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -9141,9 +8902,7 @@ export const kv = $root.kv = (() => {
 
                 const Increment = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Increment.prototype.key = $util.newBuffer([]);
@@ -9163,8 +8922,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Increment.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -9220,9 +8978,7 @@ export const kv = $root.kv = (() => {
             const TransactionResponse = function (properties) {
                 this.results = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TransactionResponse.prototype.succeeded = false;
@@ -9255,8 +9011,7 @@ export const kv = $root.kv = (() => {
             };
 
             TransactionResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -9332,9 +9087,7 @@ export const kv = $root.kv = (() => {
 
             const OperationResult = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             OperationResult.prototype.get = null;
@@ -9365,8 +9118,7 @@ export const kv = $root.kv = (() => {
             };
 
             OperationResult.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -9435,9 +9187,7 @@ export const kv = $root.kv = (() => {
 
             const GrantLeaseRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GrantLeaseRequest.prototype.ttlMs = 0;
@@ -9469,8 +9219,7 @@ export const kv = $root.kv = (() => {
             };
 
             GrantLeaseRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -9555,9 +9304,7 @@ export const kv = $root.kv = (() => {
 
             const GrantPermitRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GrantPermitRequest.prototype.ttlMs = 0;
@@ -9589,8 +9336,7 @@ export const kv = $root.kv = (() => {
             };
 
             GrantPermitRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -9675,9 +9421,7 @@ export const kv = $root.kv = (() => {
 
             const GrantLeaseResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             GrantLeaseResponse.prototype.id = 0;
@@ -9700,8 +9444,7 @@ export const kv = $root.kv = (() => {
             };
 
             GrantLeaseResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -9766,9 +9509,7 @@ export const kv = $root.kv = (() => {
                 this.heldMs = [];
                 this.standby = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RenewLeasesRequest.prototype.ids = $util.emptyArray;
@@ -9797,8 +9538,7 @@ export const kv = $root.kv = (() => {
             };
 
             RenewLeasesRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -9898,9 +9638,7 @@ export const kv = $root.kv = (() => {
             const RenewLeasesResponse = function (properties) {
                 this.missing = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RenewLeasesResponse.prototype.missing = $util.emptyArray;
@@ -9917,8 +9655,7 @@ export const kv = $root.kv = (() => {
             };
 
             RenewLeasesResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -9966,9 +9703,7 @@ export const kv = $root.kv = (() => {
 
             const RevokeLeaseRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RevokeLeaseRequest.prototype.id = 0;
@@ -9988,8 +9723,7 @@ export const kv = $root.kv = (() => {
             };
 
             RevokeLeaseRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10038,9 +9772,7 @@ export const kv = $root.kv = (() => {
 
             const RevokeLeaseResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RevokeLeaseResponse.prototype.existed = false;
@@ -10060,8 +9792,7 @@ export const kv = $root.kv = (() => {
             };
 
             RevokeLeaseResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10113,9 +9844,7 @@ export const kv = $root.kv = (() => {
 
             const ListLeasesRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListLeasesRequest.prototype.after = 0;
@@ -10132,8 +9861,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListLeasesRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10177,9 +9905,7 @@ export const kv = $root.kv = (() => {
             const ListLeasesResponse = function (properties) {
                 this.leases = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListLeasesResponse.prototype.leases = $util.emptyArray;
@@ -10200,8 +9926,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListLeasesResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10249,9 +9974,7 @@ export const kv = $root.kv = (() => {
 
                 const Lease = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Lease.prototype.id = 0;
@@ -10295,8 +10018,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Lease.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -10401,9 +10123,7 @@ export const kv = $root.kv = (() => {
 
             const ListLocksRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListLocksRequest.prototype.prefix = $util.newBuffer([]);
@@ -10423,8 +10143,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListLocksRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10477,9 +10196,7 @@ export const kv = $root.kv = (() => {
             const ListLocksResponse = function (properties) {
                 this.locks = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ListLocksResponse.prototype.locks = $util.emptyArray;
@@ -10500,8 +10217,7 @@ export const kv = $root.kv = (() => {
             };
 
             ListLocksResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10549,9 +10265,7 @@ export const kv = $root.kv = (() => {
 
                 const Holder = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Holder.prototype.token = 0;
@@ -10574,8 +10288,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Holder.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -10637,9 +10350,7 @@ export const kv = $root.kv = (() => {
                 const Lock = function (properties) {
                     this.holders = [];
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Lock.prototype.name = $util.newBuffer([]);
@@ -10663,8 +10374,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Lock.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -10727,9 +10437,7 @@ export const kv = $root.kv = (() => {
 
             const WaitForLockRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             WaitForLockRequest.prototype.lease = 0;
@@ -10749,8 +10457,7 @@ export const kv = $root.kv = (() => {
             };
 
             WaitForLockRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10802,9 +10509,7 @@ export const kv = $root.kv = (() => {
 
             const WaitForLockResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             WaitForLockResponse.prototype.holdsLock = false;
@@ -10821,8 +10526,7 @@ export const kv = $root.kv = (() => {
             };
 
             WaitForLockResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -10865,9 +10569,7 @@ export const kv = $root.kv = (() => {
 
             const ProposeRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ProposeRequest.prototype.command = null;
@@ -10887,8 +10589,7 @@ export const kv = $root.kv = (() => {
             };
 
             ProposeRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -10929,9 +10630,7 @@ export const kv = $root.kv = (() => {
 
             const ProposeResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ProposeResponse.prototype.result = null;
@@ -10954,8 +10653,7 @@ export const kv = $root.kv = (() => {
             };
 
             ProposeResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11005,9 +10703,7 @@ export const kv = $root.kv = (() => {
 
             const ReadRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReadRequest.prototype.query = null;
@@ -11030,8 +10726,7 @@ export const kv = $root.kv = (() => {
             };
 
             ReadRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11078,9 +10773,7 @@ export const kv = $root.kv = (() => {
 
             const ReadResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ReadResponse.prototype.answer = null;
@@ -11100,8 +10793,7 @@ export const kv = $root.kv = (() => {
             };
 
             ReadResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -11142,9 +10834,7 @@ export const kv = $root.kv = (() => {
 
             const SubscribeRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SubscribeRequest.prototype.query = null;
@@ -11173,8 +10863,7 @@ export const kv = $root.kv = (() => {
             };
 
             SubscribeRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11242,9 +10931,7 @@ export const kv = $root.kv = (() => {
 
             const SubscribeResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SubscribeResponse.prototype.answer = null;
@@ -11270,8 +10957,7 @@ export const kv = $root.kv = (() => {
             };
 
             SubscribeResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11330,9 +11016,7 @@ export const kv = $root.kv = (() => {
 
             const StatusRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StatusRequest.encode = function (message, writer, _depth) {
@@ -11345,8 +11029,7 @@ export const kv = $root.kv = (() => {
             };
 
             StatusRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -11380,9 +11063,7 @@ export const kv = $root.kv = (() => {
                 this.terms = [];
                 this.sent = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StatusResponse.prototype.id = "";
@@ -11486,8 +11167,7 @@ export const kv = $root.kv = (() => {
             };
 
             StatusResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11768,9 +11448,7 @@ export const kv = $root.kv = (() => {
             const StateMachineVersion = function (properties) {
                 this.waitingFor = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             StateMachineVersion.prototype.active = 0;
@@ -11806,8 +11484,7 @@ export const kv = $root.kv = (() => {
             };
 
             StateMachineVersion.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11893,9 +11570,7 @@ export const kv = $root.kv = (() => {
             const LastCheck = function (properties) {
                 this.differing = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             LastCheck.prototype.index = 0;
@@ -11916,8 +11591,7 @@ export const kv = $root.kv = (() => {
             };
 
             LastCheck.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -11969,9 +11643,7 @@ export const kv = $root.kv = (() => {
             const AutopilotStatus = function (properties) {
                 this.members = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             AutopilotStatus.prototype.phase = "";
@@ -12004,8 +11676,7 @@ export const kv = $root.kv = (() => {
             };
 
             AutopilotStatus.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12092,9 +11763,7 @@ export const kv = $root.kv = (() => {
 
             const MemberStatus = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             MemberStatus.prototype.id = "";
@@ -12129,8 +11798,7 @@ export const kv = $root.kv = (() => {
             };
 
             MemberStatus.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12216,9 +11884,7 @@ export const kv = $root.kv = (() => {
 
             const TermStart = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TermStart.prototype.index = 0;
@@ -12238,8 +11904,7 @@ export const kv = $root.kv = (() => {
             };
 
             TermStart.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12291,9 +11956,7 @@ export const kv = $root.kv = (() => {
 
             const SentMessages = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SentMessages.prototype.to = "";
@@ -12316,8 +11979,7 @@ export const kv = $root.kv = (() => {
             };
 
             SentMessages.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12378,9 +12040,7 @@ export const kv = $root.kv = (() => {
 
             const WatchRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             WatchRequest.prototype.key = null;
@@ -12408,8 +12068,7 @@ export const kv = $root.kv = (() => {
             };
 
             WatchRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12476,9 +12135,7 @@ export const kv = $root.kv = (() => {
             const WatchResponse = function (properties) {
                 this.changes = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             WatchResponse.prototype.changes = $util.emptyArray;
@@ -12499,8 +12156,7 @@ export const kv = $root.kv = (() => {
             };
 
             WatchResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12551,9 +12207,7 @@ export const kv = $root.kv = (() => {
 
             const Change = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Change.prototype.key = $util.newBuffer([]);
@@ -12582,8 +12236,7 @@ export const kv = $root.kv = (() => {
             };
 
             Change.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12662,9 +12315,7 @@ export const kv = $root.kv = (() => {
 
             const OpenSessionRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             OpenSessionRequest.encode = function (message, writer, _depth) {
@@ -12677,8 +12328,7 @@ export const kv = $root.kv = (() => {
             };
 
             OpenSessionRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -12709,9 +12359,7 @@ export const kv = $root.kv = (() => {
 
             const OpenSessionResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             OpenSessionResponse.prototype.id = 0;
@@ -12728,8 +12376,7 @@ export const kv = $root.kv = (() => {
             };
 
             OpenSessionResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12772,9 +12419,7 @@ export const kv = $root.kv = (() => {
 
             const KeepSessionRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             KeepSessionRequest.prototype.id = 0;
@@ -12791,8 +12436,7 @@ export const kv = $root.kv = (() => {
             };
 
             KeepSessionRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12835,9 +12479,7 @@ export const kv = $root.kv = (() => {
 
             const KeepSessionResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             KeepSessionResponse.encode = function (message, writer, _depth) {
@@ -12850,8 +12492,7 @@ export const kv = $root.kv = (() => {
             };
 
             KeepSessionResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -12882,9 +12523,7 @@ export const kv = $root.kv = (() => {
 
             const CloseSessionRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CloseSessionRequest.prototype.id = 0;
@@ -12901,8 +12540,7 @@ export const kv = $root.kv = (() => {
             };
 
             CloseSessionRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -12945,9 +12583,7 @@ export const kv = $root.kv = (() => {
 
             const CloseSessionResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CloseSessionResponse.encode = function (message, writer, _depth) {
@@ -12960,8 +12596,7 @@ export const kv = $root.kv = (() => {
             };
 
             CloseSessionResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -12992,9 +12627,7 @@ export const kv = $root.kv = (() => {
 
             const MembersRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             MembersRequest.encode = function (message, writer, _depth) {
@@ -13007,8 +12640,7 @@ export const kv = $root.kv = (() => {
             };
 
             MembersRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -13039,9 +12671,7 @@ export const kv = $root.kv = (() => {
 
             const MembersResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             MembersResponse.prototype.membership = null;
@@ -13058,8 +12688,7 @@ export const kv = $root.kv = (() => {
             };
 
             MembersResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13103,9 +12732,7 @@ export const kv = $root.kv = (() => {
                 this.learners = [];
                 this.addresses = {};
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             MembershipChange.prototype.add = $util.emptyArray;
@@ -13135,8 +12762,7 @@ export const kv = $root.kv = (() => {
             };
 
             MembershipChange.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, key, value;
                 if (length === $undefined)
@@ -13230,9 +12856,7 @@ export const kv = $root.kv = (() => {
 
             const PreviewMembersRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             PreviewMembersRequest.prototype.change = null;
@@ -13255,8 +12879,7 @@ export const kv = $root.kv = (() => {
             };
 
             PreviewMembersRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13304,9 +12927,7 @@ export const kv = $root.kv = (() => {
             const PreviewMembersResponse = function (properties) {
                 this.behind = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             PreviewMembersResponse.prototype.before = null;
@@ -13333,8 +12954,7 @@ export const kv = $root.kv = (() => {
             };
 
             PreviewMembersResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13396,9 +13016,7 @@ export const kv = $root.kv = (() => {
                     this.voters = [];
                     this.learners = [];
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Side.prototype.voters = $util.emptyArray;
@@ -13423,8 +13041,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Side.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -13483,9 +13100,7 @@ export const kv = $root.kv = (() => {
 
                 const Behind = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Behind.prototype.id = "";
@@ -13508,8 +13123,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Behind.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -13562,9 +13176,7 @@ export const kv = $root.kv = (() => {
 
             const ChangeMembersRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ChangeMembersRequest.prototype.change = null;
@@ -13593,8 +13205,7 @@ export const kv = $root.kv = (() => {
             };
 
             ChangeMembersRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13659,9 +13270,7 @@ export const kv = $root.kv = (() => {
 
             const ChangeMembersResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ChangeMembersResponse.prototype.membership = null;
@@ -13678,8 +13287,7 @@ export const kv = $root.kv = (() => {
             };
 
             ChangeMembersResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13719,9 +13327,7 @@ export const kv = $root.kv = (() => {
 
             const TransferLeadershipRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TransferLeadershipRequest.prototype.target = "";
@@ -13738,8 +13344,7 @@ export const kv = $root.kv = (() => {
             };
 
             TransferLeadershipRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13782,9 +13387,7 @@ export const kv = $root.kv = (() => {
 
             const TransferLeadershipResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             TransferLeadershipResponse.encode = function (message, writer, _depth) {
@@ -13797,8 +13400,7 @@ export const kv = $root.kv = (() => {
             };
 
             TransferLeadershipResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -13829,9 +13431,7 @@ export const kv = $root.kv = (() => {
 
             const SnapshotRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SnapshotRequest.encode = function (message, writer, _depth) {
@@ -13844,8 +13444,7 @@ export const kv = $root.kv = (() => {
             };
 
             SnapshotRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message;
                 if (length === $undefined)
@@ -13876,9 +13475,7 @@ export const kv = $root.kv = (() => {
 
             const SnapshotResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             SnapshotResponse.prototype.index = 0;
@@ -13898,8 +13495,7 @@ export const kv = $root.kv = (() => {
             };
 
             SnapshotResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -13951,9 +13547,7 @@ export const kv = $root.kv = (() => {
 
             const CheckRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CheckRequest.prototype.repair = false;
@@ -13970,8 +13564,7 @@ export const kv = $root.kv = (() => {
             };
 
             CheckRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14015,9 +13608,7 @@ export const kv = $root.kv = (() => {
             const CheckResponse = function (properties) {
                 this.members = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             CheckResponse.prototype.ok = false;
@@ -14044,8 +13635,7 @@ export const kv = $root.kv = (() => {
             };
 
             CheckResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14108,9 +13698,7 @@ export const kv = $root.kv = (() => {
 
                 const Member = function (properties) {
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Member.prototype.id = "";
@@ -14136,8 +13724,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Member.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message, value;
                     if (length === $undefined)
@@ -14208,9 +13795,7 @@ export const kv = $root.kv = (() => {
                 const Repair = function (properties) {
                     this.repaired = [];
                     if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
+                        $assign(this, properties);
                 };
 
                 Repair.prototype.repaired = $util.emptyArray;
@@ -14228,8 +13813,7 @@ export const kv = $root.kv = (() => {
                 };
 
                 Repair.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                    reader = $readerOf(reader);
                     _depth = $checkDepth(_depth, $Reader);
                     let end, message;
                     if (length === $undefined)
@@ -14274,9 +13858,7 @@ export const kv = $root.kv = (() => {
 
             const ConfigureRequest = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ConfigureRequest.prototype.changes = null;
@@ -14293,8 +13875,7 @@ export const kv = $root.kv = (() => {
             };
 
             ConfigureRequest.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14334,9 +13915,7 @@ export const kv = $root.kv = (() => {
 
             const ConfigureResponse = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             ConfigureResponse.prototype.settings = null;
@@ -14353,8 +13932,7 @@ export const kv = $root.kv = (() => {
             };
 
             ConfigureResponse.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14394,9 +13972,7 @@ export const kv = $root.kv = (() => {
 
             const Settings = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Settings.prototype.heartbeatIntervalMs = null;
@@ -14455,8 +14031,7 @@ export const kv = $root.kv = (() => {
             };
 
             Settings.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14545,9 +14120,7 @@ export const kv = $root.kv = (() => {
 
             const Span = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Span.prototype.min = 0;
@@ -14567,8 +14140,7 @@ export const kv = $root.kv = (() => {
             };
 
             Span.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14624,9 +14196,7 @@ export const kv = $root.kv = (() => {
                 this.outgoing = [];
                 this.addresses = {};
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Membership.prototype.voters = $util.emptyArray;
@@ -14659,8 +14229,7 @@ export const kv = $root.kv = (() => {
             };
 
             Membership.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, key, value;
                 if (length === $undefined)
@@ -14763,9 +14332,7 @@ export const kv = $root.kv = (() => {
 
             const PeerStatus = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             PeerStatus.prototype.id = "";
@@ -14797,8 +14364,7 @@ export const kv = $root.kv = (() => {
             };
 
             PeerStatus.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -14880,9 +14446,7 @@ export const kv = $root.kv = (() => {
                 this.healedFrom = [];
                 this.removed = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             InstanceReport.prototype.id = "";
@@ -14997,8 +14561,7 @@ export const kv = $root.kv = (() => {
             };
 
             InstanceReport.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -15310,9 +14873,7 @@ export const kv = $root.kv = (() => {
             const Formation = function (properties) {
                 this.founders = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Formation.prototype.clusterUuid = "";
@@ -15345,8 +14906,7 @@ export const kv = $root.kv = (() => {
             };
 
             Formation.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -15433,9 +14993,7 @@ export const kv = $root.kv = (() => {
 
             const Founder = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Founder.prototype.id = "";
@@ -15461,8 +15019,7 @@ export const kv = $root.kv = (() => {
             };
 
             Founder.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -15533,9 +15090,7 @@ export const kv = $root.kv = (() => {
             const Roster = function (properties) {
                 this.members = [];
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             Roster.prototype.index = 0;
@@ -15568,8 +15123,7 @@ export const kv = $root.kv = (() => {
             };
 
             Roster.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
@@ -15656,9 +15210,7 @@ export const kv = $root.kv = (() => {
 
             const RosterEntry = function (properties) {
                 if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
+                    $assign(this, properties);
             };
 
             RosterEntry.prototype.id = "";
@@ -15705,8 +15257,7 @@ export const kv = $root.kv = (() => {
             };
 
             RosterEntry.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
+                reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
                 let end, message, value;
                 if (length === $undefined)
