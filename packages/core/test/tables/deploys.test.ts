@@ -76,6 +76,7 @@ test('a rolling deploy migrates, drops and adds tables', async () => {
 
 test('a row that is written during the deploy, and that the new index rejects, keeps the old version', async () => {
   await start(first, ['1', '2']);
+  await write((db) => db.b.set('good', { n: 1 }));
   await t.deploy(next({ ...held, tables: { a, b: a } }));
   await write((db) => db.b.set('bad', {}));
   await expect(t.propose('1', 'added')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
