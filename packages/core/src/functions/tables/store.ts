@@ -13,6 +13,10 @@ import type { Rows, Write } from './indexed-rows.js';
 import { nameOf, tableOf } from './rows.js';
 import { Transaction } from './transaction.js';
 
+/** The search for a lost change only logs a warning, so after this many runs of a command, it covers a sample. */
+const INSPECTED_RUNS = 1000;
+const INSPECTION_INTERVAL = 61;
+
 interface TableStore extends Store {
   contents(): IndexedRows;
 }
@@ -28,6 +32,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       return time!.now;
     },
   });
+  const runs = new Map<string, number>();
   let contents = new IndexedRows(schema, new ObjectTable(), owner);
 
   const call = (transaction: Transaction, kind: CallKind, name: string, args: readonly unknown[]): unknown =>
@@ -50,7 +55,10 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       const command = (): unknown => {
         const result = call(transaction, 'commands', name, args);
         writes = transaction.prepare();
-        const lost = transaction.findLostChange();
+        const count = runs.get(name) ?? 0;
+        runs.set(name, count + 1);
+        const lost =
+          count < INSPECTED_RUNS || count % INSPECTION_INTERVAL === 0 ? transaction.findLostChange() : undefined;
         if (lost !== undefined) hosts.first?.changeLost?.(name, nameOf(lost));
         return result;
       };

@@ -33,8 +33,8 @@ export class Transaction {
   readonly #options: TransactionOptions;
   readonly #drafts = new Map<string, Draft>();
   #overlays: Map<TableSchema, Overlay> | undefined;
-  /** What `set` has last stored for each of its arguments. */
-  #given: Map<unknown, { readonly id: string; readonly row: object }> | undefined;
+  /** The arguments of `set`, and what it has stored. */
+  readonly #sets: { readonly given: unknown; readonly id: string; readonly row: object }[] = [];
   #rechecks = 0;
   #hasEnded = false;
 
@@ -76,9 +76,9 @@ export class Transaction {
 
   /** Returns a row for which the command has changed the argument of `set` instead of its result, which has no effect. */
   findLostChange(): string | undefined {
-    if (this.#given === undefined) return undefined;
-    for (const { view } of this.#drafts.values()) this.#given.delete(view);
-    for (const [given, { id, row }] of this.#given) if (this.#source.schema.rows.differs(row, given)) return id;
+    const lastSets = new Map(this.#sets.map((set) => [set.given, set]));
+    for (const { view } of this.#drafts.values()) lastSets.delete(view);
+    for (const [given, { id, row }] of lastSets) if (this.#source.schema.rows.differs(row, given)) return id;
     return undefined;
   }
 
@@ -120,7 +120,7 @@ export class Transaction {
     const row = this.#source.schema.rows.accept(draft.id, given);
     // After `set(key, get(key))`, later changes to that object still count.
     if (given === draft.view) return this.#update(draft, row, draft.view);
-    (this.#given ??= new Map()).set(given, { id: draft.id, row });
+    this.#sets.push({ given, id: draft.id, row });
     return this.#update(draft, row, undefined);
   }
 
