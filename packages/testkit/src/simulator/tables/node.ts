@@ -142,9 +142,9 @@ export class TablesRun implements VersionedRun {
       this.#scene.violated(new Violation(`${id} logged: ${message}`));
   }
 
-  /** A node can join after a switch, before the deploy has reached it. */
+  /** A node can join after a switch, before the deploy has reached it. A fault can also remove all members but the canary. */
   isRefusal(id: NodeId, error: unknown): boolean {
-    const isOutdated = this.#instances.get(id)!.release < this.#release;
+    const isOutdated = this.#instances.get(id)!.release < Math.max(this.#release, this.#version);
     return isOutdated && [error, (error as Error).cause].some((one) => one instanceof CommandVersionError);
   }
 
