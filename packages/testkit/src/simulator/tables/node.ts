@@ -1,5 +1,6 @@
 import { CommandVersionError } from '@raft/core';
 import type { NodeId } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import { simulatedChecks } from '@raft/core/internal';
 import { tagged } from '../node/clients/tagged.js';
 import type { AnyMachine } from '../node/clients/tagged.js';
@@ -7,6 +8,7 @@ import { createHash } from '../node/cluster/marked-store.js';
 import type { Deployed, NodeMember } from '../node/cluster/member.js';
 import type { Profile } from '../node/profile.js';
 import { SituationCounter } from '../shared/coverage.js';
+import { membersOf } from '../shared/ledger.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { Violation } from '../shared/violation.js';
@@ -144,7 +146,9 @@ export class TablesRun implements VersionedRun {
 
   /** A node can join after a switch, before the deploy has reached it. A fault can also remove all members but the canary. */
   isRefusal(id: NodeId, error: unknown): boolean {
-    const isOutdated = this.#instances.get(id)!.release < Math.max(this.#release, this.#version);
+    const last = this.#scene.invariants.ledger.configurations.at(-1);
+    const isRemoved = last !== undefined && !membersOf(decodeConfiguration(last.data)).has(id);
+    const isOutdated = this.#instances.get(id)!.release < (isRemoved ? NEWEST : this.#release);
     return isOutdated && [error, (error as Error).cause].some((one) => one instanceof CommandVersionError);
   }
 
