@@ -147,6 +147,16 @@ test('a change to the argument of set is reported, unless that is a row or is se
   expect(t.logged('change_not_stored')).toMatchObject([{ message: expect.stringContaining('b["k"] does not have') }]);
 });
 
+test('the search for a change after set cannot reject a command', async () => {
+  await start();
+  await write((db) => {
+    const { proxy, revoke } = Proxy.revocable({ n: 1 }, {});
+    db.b.set('k', proxy);
+    revoke();
+  });
+  expect(await read((db) => db.b.get('k'))).toEqual({ n: 1 });
+});
+
 test('a stored row that an index rejects is reported and omitted, and can be repaired', async () => {
   await start();
   await t.restart('1', scripted({ tables: { a: table<Row>().index('m', (row: Row) => [row.m]) } }));

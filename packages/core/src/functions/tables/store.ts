@@ -47,6 +47,19 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     );
   const snapshot = (): AsyncIterable<Uint8Array> => stream((row) => format.encode(row, 'row'));
 
+  /** Members sample different runs, so this must not affect the outcome of the command. */
+  function warnOfLostChange(name: string, transaction: Transaction): void {
+    const count = runs.get(name) ?? 0;
+    runs.set(name, count + 1);
+    if (count >= INSPECTED_RUNS && count % INSPECTION_INTERVAL !== 0) return;
+    try {
+      const lost = transaction.findLostChange();
+      if (lost !== undefined) hosts.first?.changeLost?.(name, nameOf(lost));
+    } catch {
+      // An argument with a getter or a proxy may no longer be readable. Its row was stored correctly.
+    }
+  }
+
   return {
     contents: () => contents,
     execute(name, args) {
@@ -55,16 +68,13 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       const command = (): unknown => {
         const result = call(transaction, 'commands', name, args);
         writes = transaction.prepare();
-        const count = runs.get(name) ?? 0;
-        runs.set(name, count + 1);
-        const lost =
-          count < INSPECTED_RUNS || count % INSPECTION_INTERVAL === 0 ? transaction.findLostChange() : undefined;
-        if (lost !== undefined) hosts.first?.changeLost?.(name, nameOf(lost));
         return result;
       };
       const result = runCommand(format, name, command, () => undefined);
       if (transaction.failure !== undefined) throw transaction.failure.error;
-      if (!(result instanceof CommandRejectedError)) for (const write of writes) contents.write(write);
+      if (result instanceof CommandRejectedError) return result;
+      for (const write of writes) contents.write(write);
+      warnOfLostChange(name, transaction);
       return result;
     },
     query(name, args) {
