@@ -12,7 +12,7 @@ scratch and memory also select their storage. With --level recovery, they must s
 each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
 --log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().
 The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
-node-tables deploys those of a definition with tables.`;
+node-tables deploys the releases of a definition with tables.`;
 
 function parse() {
   return parseArgs({
