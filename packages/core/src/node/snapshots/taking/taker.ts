@@ -2,6 +2,7 @@ import type { Timer } from '../../../clock.js';
 import { InvalidArgumentError, NodeStoppedError } from '../../../errors.js';
 import type { LogIndex, SnapshotMeta } from '../../../types.js';
 import { onAbort } from '../../../util/abort.js';
+import { bindContext } from '../../../util/async-context.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { SnapshotInfo } from '../../api.js';
 import type { PendingCall } from '../../calls/pending-calls.js';
@@ -15,6 +16,8 @@ import { kindOf } from './policy.js';
 import type { RequestReason, SnapshotPlan } from './policy.js';
 import { SnapshotSchedule } from './schedule.js';
 import type { SnapshotBaseline } from './schedule.js';
+import { turnsOf } from './turns.js';
+import type { SnapshotTurns, StartSnapshot } from './turns.js';
 import { logTaken, nounOf, writeSnapshot } from './write.js';
 import type { Capture, WriteFailure } from './write.js';
 
@@ -50,6 +53,7 @@ export class SnapshotTaker {
   error: string | undefined;
   readonly #host: TakerHost;
   readonly #schedule: SnapshotSchedule;
+  readonly #turns: SnapshotTurns;
   readonly #requests: (PendingCall<SnapshotInfo> & { readonly plan: SnapshotPlan })[] = [];
   #work: Promise<void> | undefined;
   /** What the work in progress writes, from the moment that it has the state machine to itself. */
@@ -63,6 +67,7 @@ export class SnapshotTaker {
   constructor(host: TakerHost, latest: SnapshotMeta | undefined, baseline: SnapshotBaseline) {
     this.#host = host;
     this.latest = latest;
+    this.#turns = turnsOf(host.clock, host.member);
     this.#schedule = new SnapshotSchedule(host, host.options, baseline, () => this.#startIfDue());
   }
 
@@ -124,6 +129,7 @@ export class SnapshotTaker {
     this.#isStopped = true;
     this.#retry?.cancel();
     this.#schedule.stop();
+    this.#turns.leave(this.#startInTurn);
     this.interrupt();
     for (const request of this.#requests.splice(0)) request.reject(new NodeStoppedError('the node is stopped'));
     await this.#work;
@@ -135,9 +141,24 @@ export class SnapshotTaker {
     if (plan !== undefined) this.latest = (await storeFinalSnapshot(this.#host, plan)) ?? this.latest;
   }
 
-  #startIfDue(): void {
-    if (this.#work === undefined && this.#retry === undefined) this.#start(this.#schedule.due());
+  #due(): SnapshotPlan | undefined {
+    return this.#work === undefined && this.#retry === undefined && !this.#isStopped ? this.#schedule.due() : undefined;
   }
+
+  #startIfDue(): void {
+    const plan = this.#due();
+    if (plan === undefined) return;
+    // A full disk blocks writes, and the first checkpoint protects data, so neither waits for other groups.
+    if (this.#schedule.isDiskFull || plan.reason === 'first_checkpoint') this.#start(plan);
+    else this.#turns.request(this.#startInTurn);
+  }
+
+  /** Another group calls this, and the state machine must not see that group's async context. */
+  readonly #startInTurn: StartSnapshot = bindContext(() => {
+    const plan = this.#due();
+    this.#start(plan);
+    return plan !== undefined;
+  });
 
   #start(plan: SnapshotPlan | undefined): void {
     if (plan !== undefined && !this.#isStopped) this.#work ??= this.#run(plan);
@@ -157,6 +178,7 @@ export class SnapshotTaker {
     const outcome = typeof begun === 'object' && 'bytes' in begun ? await this.#write(plan, begun, signal) : begun;
     release();
     this.#work = this.#plan = this.#interruption = undefined;
+    this.#turns.leave(this.#startInTurn);
     if (!this.#isStopped) this.#settle(plan, outcome);
   }
 
