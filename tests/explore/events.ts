@@ -37,10 +37,11 @@ export const heartbeat: Event = {
   isPossible: leads,
   run({ isTimed, now, raft, state }) {
     const leader = state.leader!;
-    leader.heartbeatAt = now - (leader.isRoundDeferred ? state.options.heartbeatIntervalMs : 0);
+    leader.heartbeatAt = now;
     if (!isTimed) {
       // The leader has waited long enough for silent members, for entries in flight, and for quiescence.
       Object.assign(leader, { since: LONG_AGO }, state.options.quiesce && { idleSince: LONG_AGO });
+      if (raft.isQuiescent) leader.callGap = Infinity;
       for (const progress of leader.progress.values()) progress.sentInOrderAt = LONG_AGO;
     }
     raft.tick(now);

@@ -6,7 +6,7 @@ import { awaitsTime, holdsForSwitch, isChoosingCommandVersion } from './extensio
 import { isFullForLong } from './extensions/disk-health.js';
 import { heartbeatDelayMs } from './extensions/idle-heartbeats.js';
 import { schedulePriorityTransfer } from './extensions/priority.js';
-import { wakeForWrite } from './extensions/quiescence.js';
+import { wakeForCall, wakeGroup } from './extensions/quiescence.js';
 import { planRecording } from './extensions/store-identity.js';
 import { advanceCatchUp, applyConfiguration } from './followers.js';
 import { sizeOf } from './log.js';
@@ -41,7 +41,9 @@ export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): L
   if (state.log.commitIndex === state.log.lastIndex) state.leader.uncommittedSince = state.now;
   if (state.appendToLog(entry)) applyConfiguration(state);
   state.leader.uncommittedBytes += sizeOf(entry);
-  wakeForWrite(state);
+  // A readmission takes several configuration entries, and keeps its wake-up slot only while the group is awake.
+  if (type === EntryType.configuration) wakeGroup(state);
+  else wakeForCall(state, 'write');
   return entry.index;
 }
 

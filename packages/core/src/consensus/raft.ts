@@ -35,7 +35,7 @@ import {
   memberDisconnected,
   memberReturned,
   probeSoon,
-  wakeForWrite,
+  wakeForCall,
   wakeGroup,
 } from './extensions/quiescence.js';
 import { campaignIfSoleVoter } from './extensions/sole-voter.js';
@@ -243,7 +243,7 @@ export class Raft extends RaftStatus {
    */
   awaitsCommandNames(isBlocked: boolean, now: number): boolean {
     const state = this.#at(now);
-    wakeForWrite(state);
+    wakeForCall(state, 'write');
     const mustWait = awaitsCommandNames(state, isBlocked);
     if (mustWait) wakeGroup(state);
     return mustWait;
@@ -294,7 +294,9 @@ export class Raft extends RaftStatus {
    * `linearizable`.
    */
   read(id: number, level: ReadLevel, now: number): void {
-    read(this.#atBusy(now), id, level);
+    const state = this.#at(now);
+    wakeForCall(state, 'read');
+    read(state, id, level);
   }
 
   // Membership and leadership

@@ -49,8 +49,11 @@ export interface LeaderState {
   resumedRound: number;
   /** When the leader became idle; Infinity while it is busy. */
   idleSince: number;
-  /** A write has woken the group, and the first heartbeat round waits for that write to finish. */
+  /** Calls are rare, so a round announces quiescence as soon as the current ones are done. */
   isRoundDeferred: boolean;
+  /** When the latest call arrived, and the moving average of the time between calls, in heartbeat intervals. */
+  calledAt: number;
+  callGap: number;
 
   // `extensions/store-identity.ts`
   /** The configuration needs an update to record newly learned store IDs or a cluster UUID. */
@@ -114,6 +117,8 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     announcedRound: undefined,
     resumedRound: 1,
     isRoundDeferred: false,
+    calledAt: now,
+    callGap: 0,
     idleSince: Number.POSITIVE_INFINITY,
     mustRecord: false,
     newClusterUuid: '',

@@ -216,7 +216,7 @@ describe('a write to a quiescent group', () => {
     expect(cluster.raft('1').commitIndex).toBe(index + 1);
   });
 
-  it('keeps the group awake if it follows another write within a heartbeat interval', () => {
+  it('keeps the group awake once writes are less than a heartbeat interval apart on average', () => {
     const cluster = quiescent();
     const quiesces = (): boolean => {
       cluster.propose('1');
@@ -224,7 +224,7 @@ describe('a write to a quiescent group', () => {
       cluster.beat('1', HEARTBEAT_MS / 2);
       return cluster.raft('1').isQuiescent;
     };
-    expect(Array.from({ length: 4 }, quiesces)).toEqual([true, false, false, false]);
+    expect(Array.from({ length: 6 }, quiesces)).toEqual([true, true, true, false, false, false]);
   });
 
   it('needs a step for its last acknowledgment, which makes the deferred round due', () => {

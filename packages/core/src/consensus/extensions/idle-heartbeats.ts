@@ -46,6 +46,10 @@ export function announcesRestart(state: RaftState): boolean {
   return mayHaveLeader && !options.quiesce && allowsSlowHeartbeats(state);
 }
 
-const allowsSlowHeartbeats = ({ options }: RaftState): boolean =>
-  options.slowsIdleHeartbeats === true &&
-  options.electionTimeoutMs.min > HEARTBEATS_PER_TIMEOUT * options.heartbeatIntervalMs;
+/** The interval between an idle leader's heartbeats, if all members have this node's settings. */
+export function idleIntervalMs({ options }: RaftState): number {
+  const slowMs = options.slowsIdleHeartbeats === true ? options.electionTimeoutMs.min / HEARTBEATS_PER_TIMEOUT : 0;
+  return Math.max(options.heartbeatIntervalMs, slowMs);
+}
+
+const allowsSlowHeartbeats = (state: RaftState): boolean => idleIntervalMs(state) > state.options.heartbeatIntervalMs;

@@ -2,6 +2,7 @@ import type { NodeId } from '../../types.js';
 import type { Progress } from '../progress.js';
 import { quorumValue } from '../quorum.js';
 import type { Follower, Leader, RaftState } from '../state.js';
+import { idleIntervalMs } from './idle-heartbeats.js';
 
 // An idle group stops sending messages, because heartbeats would dominate the load of a process with thousands of
 // groups. The leader announces quiescence in a heartbeat, and becomes quiescent once every reachable follower has
@@ -12,6 +13,15 @@ import type { Follower, Leader, RaftState } from '../state.js';
 
 /** The number of idle heartbeat intervals after which a leader announces quiescence. */
 const IDLE_HEARTBEATS = 2;
+/** Average times between calls, in heartbeat intervals. */
+const CALL_GAP = {
+  /** Up to this gap, a group is in steady use: the next call arrives before an idle leader would announce quiescence. */
+  steady: IDLE_HEARTBEATS + 1,
+  /** Writes begin steady use only at this gap. At a longer one, a round per write is cheaper than a round per interval. */
+  frequent: 1,
+  /** Caps each gap, so that a few calls outweigh any idle period. */
+  longest: 8,
+};
 /** The number of election timeouts without a response after which a member is considered unreachable. */
 const SILENT_TIMEOUTS = 4;
 
@@ -34,25 +44,31 @@ export function wakeGroup(state: RaftState): void {
 }
 
 /**
- * Wakes the group for a write. If the group has skipped a heartbeat, its writes are rare, and staying awake for the next
- * one would cost more than the write itself. The entries wake the followers, so the leader defers its heartbeat round
- * until the write is done. That one round then delivers the commit index and announces quiescence again.
+ * Wakes the group for a call. A group in steady use stays awake, so that its followers notice a hung leader quickly.
+ * For any other group, waiting for the next call would cost more than the call itself. Its leader starts a round as soon
+ * as the call is done, however long that takes. That one round delivers the commit index and announces quiescence again.
  */
-export function wakeForWrite(state: RaftState): void {
-  const { leader, now } = state;
-  if (leader === undefined) return wakeGroup(state);
-  const isRare = leader.isRoundDeferred || (isQuiescent(state) && now >= leader.heartbeatAt);
+export function wakeForCall(state: RaftState, call: 'read' | 'write'): void {
+  const { leader, now, options } = state;
+  if (leader === undefined || !options.quiesce) return wakeGroup(state);
+  // The calls of one step share their messages, so they count as one.
+  if (now > leader.calledAt) {
+    const gap = Math.min((now - leader.calledAt) / idleIntervalMs(state), CALL_GAP.longest);
+    leader.callGap = (leader.callGap + gap) / 2;
+    leader.calledAt = now;
+  }
+  const wasQuiescent = isQuiescent(state);
+  const staysAwake = !leader.isRoundDeferred && leader.announcedRound === undefined;
   wakeGroup(state);
-  leader.isRoundDeferred = isRare;
+  leader.isRoundDeferred = leader.callGap > (staysAwake || call === 'read' ? CALL_GAP.steady : CALL_GAP.frequent);
+  // The call's own messages wake the followers.
+  if (wasQuiescent && leader.isRoundDeferred) leader.heartbeatAt = now + options.heartbeatIntervalMs;
 }
 
-/**
- * When the next periodic round is due. A deferred round waits for at most one interval, and the group cannot quiesce
- * without it, so no pattern of writes starves the leader's periodic duties.
- */
+/** When the next periodic round is due. The group cannot quiesce without one, so calls never starve the periodic duties. */
 export function periodicRoundAt(state: Leader): number {
   const { heartbeatAt, isRoundDeferred } = state.leader;
-  return isRoundDeferred && !hasNothingToDo(state) ? heartbeatAt + state.options.heartbeatIntervalMs : heartbeatAt;
+  return isRoundDeferred && hasNothingToDo(state) ? Math.min(heartbeatAt, state.now) : heartbeatAt;
 }
 
 // Becoming quiescent
@@ -62,7 +78,7 @@ export function announceIfIdle(state: Leader): void {
   const { leader, now, options } = state;
   if (!options.quiesce) return;
   findSilentMembers(state);
-  if (!hasNothingToDo(state)) return wakeGroup(state);
+  if (!hasNothingToDo(state)) return leader.isRoundDeferred ? undefined : wakeGroup(state);
   leader.idleSince = Math.min(leader.idleSince, now);
   if (leader.isRoundDeferred || now - leader.idleSince >= IDLE_HEARTBEATS * options.heartbeatIntervalMs)
     leader.announcedRound ??= state.leader.round;
@@ -76,7 +92,7 @@ function hasNothingToDo(state: Leader): boolean {
   const isWaitedFor = leader.waitingReads.length > 0 || leader.readBatch !== undefined || state.transfer !== undefined;
   if (!isLogSettled || isWaitedFor || state.leader.mustStepDown || state.leader.mustRecord) return false;
   if (state.configuration.outgoing.length > 0) return false;
-  if (state.apply.isStalled) return false;
+  if (state.apply.isStalled || state.jobs !== 'none') return false;
   for (const [id, follower] of leader.progress) {
     if (follower.removedBy !== undefined) return false;
     if (quiescence.unreachable.has(id)) continue;

@@ -13,7 +13,7 @@ import {
   isQuorumReachable,
   probeBy,
   quiesceIfAcknowledged,
-  wakeForWrite,
+  wakeForCall,
   wakeGroup,
 } from './quiescence.js';
 
@@ -80,9 +80,9 @@ export function wakeForMessage(state: RaftState, message: Message): void {
         replyWithTerm(state, state.leaderId);
       return wakeGroup(state);
     case 'readIndex':
-      return wakeGroup(state);
+      return wakeForCall(state, 'read');
     case 'propose':
-      return wakeForWrite(state);
+      return wakeForCall(state, 'write');
     default:
   }
 }
