@@ -65,6 +65,12 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         { name: 'cli', test: matches(/\/apps\/client\/src\/cli\.ts$/) },
       ],
     },
+    // Shorten the syntax, but keep the names and line breaks, so that stack traces stay readable.
+    minify: {
+      compress: { target: 'es2023', keepNames: { function: true, class: true }, sequences: false, joinVars: false },
+      mangle: false,
+      codegen: { removeWhitespace: false },
+    },
     // Strip comments to reduce startup time.
     comments: false,
     // Source maps support `node --enable-source-maps`. Embedding the sources would double the install size.
