@@ -41,7 +41,7 @@ export class TlsFiles implements MutualTls {
   readonly verifyNodeIds: boolean;
   readonly optional: boolean;
   /** Follows reloads. Files that were not given are undefined in it, because an empty `ca` would trust no one. */
-  readonly config: TlsConfig;
+  readonly config: TlsConfig & { readonly ca?: string | Uint8Array | undefined };
   readonly #names: Partial<TlsFileNames>;
   readonly #pinnedNames: Partial<TlsFileNames>;
   readonly #paths: readonly string[];

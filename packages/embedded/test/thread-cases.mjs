@@ -79,7 +79,7 @@ const cases = {
       ephemeral: true,
       discover: async () => addresses,
       bootstrapExpect: 2,
-      tls,
+      tls: { ...tls, ca: [Buffer.from(tls.ca)] },
       clusterToken,
       stateMachine,
     };

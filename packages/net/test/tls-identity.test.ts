@@ -1,7 +1,11 @@
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { connect, createServer } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { tlsForDiscovery, TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 
 test('rotates certificates through getters, and keeps the previous ones if the new ones cannot be loaded', () => {
@@ -59,4 +63,57 @@ test.each([
     const identity = new TlsIdentity(tlsForDiscovery(tls, '127.0.0.1:7001'), () => {});
     expect(identity.validateNode(peer, 'generated')).toBe(reason);
   }
+});
+
+test('reloads a ca array only when its entries change, and keeps the previous CAs if it becomes empty', () => {
+  const ca = [makeAuthority('old').ca];
+  const events: unknown[] = [];
+  const identity = new TlsIdentity({ ca }, (_level, _message, fields) => void events.push(fields?.['event']), 'client');
+  const first = identity.material;
+  expect(identity.material).toBe(first);
+
+  ca.push(makeAuthority('new').ca);
+  const second = identity.material;
+  expect(second.options.ca).toEqual(ca.map((pem) => Buffer.from(pem)));
+
+  ca.length = 0;
+  expect(identity.material).toBe(second);
+  expect(identity.material).toBe(second);
+  expect(events).toEqual(['tls_reload_failed']);
+});
+
+const valid = makeAuthority('ours').issue('1');
+
+test.each([
+  ['strings without a trailing newline', (pem: string) => pem.trimEnd()],
+  ['Buffers', (pem: string) => Buffer.from(pem)],
+  ['Uint8Arrays', (pem: string) => new TextEncoder().encode(pem)],
+])('trusts every CA in an array of %s', async (_, convert) => {
+  const other = makeAuthority('other').issue('2');
+  const ca = [valid.ca, other.ca].map((pem) => convert(pem));
+  const server = createServer({ ...new TlsIdentity({ ...valid, ca }, () => {}).material.options, requestCert: true });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port, address: host } = server.address() as AddressInfo;
+  const socket = connect({
+    host,
+    port,
+    ...new TlsIdentity({ ...other, ca }, () => {}, 'client').connectOptions(host, ''),
+  });
+  onTestFinished(() => void socket.destroy());
+  const [[accepted]] = await Promise.all([once(server, 'secureConnection'), once(socket, 'secureConnect')]);
+  expect([socket.authorized, (accepted as TLSSocket).authorized]).toEqual([true, true]);
+});
+
+const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' } as const;
+
+test.each([
+  ['ca is an empty array', { ca: [] }],
+  ['invalid ca[1]: must be a string or Uint8Array, got undefined', { ca: [valid.ca, undefined] }],
+  ['invalid ca: must be a string or Uint8Array, got null', { ca: null }],
+  ['invalid cert: must be a string or Uint8Array, got an array', { cert: [valid.cert] }],
+  ['invalid key: must be a string or Uint8Array, got an array', { key: [{ pem: valid.key }] }],
+  ['key is encrypted', { key: createPrivateKey(valid.key).export(encryption), passphrase: 'secret' }],
+])('names the cause: %s', (message, change) => {
+  expect(() => new TlsIdentity({ ...valid, ...change } as MutualTls, () => {}, 'client')).toThrow(message);
 });

@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { ConnectionOptions, SecureContext, SecureContextOptions } from 'node:tls';
+import { isDeepStrictEqual, types } from 'node:util';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
-import { guardLogger } from '@raft/core/internal';
+import { guardLogger, wrongType } from '@raft/core/internal';
 import { readUsages } from './certificate-usages.js';
 import { otherServerNames, validateCertificate, validatePurpose } from './tls.js';
 import type { CertificateNames, NamedTls, TlsConfig } from './tls.js';
@@ -52,7 +53,7 @@ export class TlsIdentity {
   get material(): TlsMaterial {
     try {
       const pem = read(this.#tls);
-      if (isSame(pem, this.#pem)) return this.#material;
+      if (isDeepStrictEqual(pem, this.#pem)) return this.#material;
       // Store the PEM before parsing it, so that invalid certificates are logged only once.
       this.#pem = pem;
       this.#material = prepare(pem, this.#required);
@@ -112,7 +113,8 @@ export class TlsIdentity {
   }
 }
 
-const read = ({ ca, cert, key }: TlsConfig): Pem => ({ ca, cert, key });
+/** Copies a `ca` array, so that a change to its entries counts as a rotation. */
+const read = ({ ca, cert, key }: TlsConfig): Pem => ({ ca: Array.isArray(ca) ? [...ca] : ca, cert, key });
 
 /** Checks `required` on every rotation too: a server that lost its `ca` would accept certificates from public CAs. */
 function prepare(pem: Pem, required: readonly (keyof Pem)[]): TlsMaterial {
@@ -121,19 +123,33 @@ function prepare(pem: Pem, required: readonly (keyof Pem)[]): TlsMaterial {
   const missing = (isPaired ? required : (['cert', 'key'] as const)).find((part) => pem[part] === undefined);
   if (missing !== undefined) throw new Error(`${missing} is missing`);
   const options: SecureContextOptions = {
-    ...(ca !== undefined && { ca: Buffer.from(ca) }),
-    ...(cert !== undefined && key !== undefined && { cert: Buffer.from(cert), key: Buffer.from(key) }),
+    ...(ca !== undefined && { ca: caBytes(ca) }),
+    ...(cert !== undefined && key !== undefined && { cert: toBuffer('cert', cert), key: keyBytes(key) }),
     // Set explicitly, because a Node.js flag can lower the default.
     minVersion: 'TLSv1.2',
   };
   return { options, context: createSecureContext(options) };
 }
 
-function isSame(one: Pem, other: Pem): boolean {
-  return parts.every((part) => {
-    const [a, b] = [one[part], other[part]];
-    return a === b || (a !== undefined && b !== undefined && Buffer.from(a).equals(Buffer.from(b)));
-  });
+function caBytes(ca: unknown): Buffer | Buffer[] {
+  if (!Array.isArray(ca)) return toBuffer('ca', ca);
+  // Reject this here, so that no runtime can treat it as an omitted `ca` and trust the public CAs.
+  if (ca.length === 0) throw new Error('ca is an empty array');
+  return ca.map((entry, index) => toBuffer(`ca[${index}]`, entry));
+}
+
+function keyBytes(key: unknown): Buffer {
+  const bytes = toBuffer('key', key);
+  if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(bytes.toString()))
+    throw new Error('key is encrypted, and passphrases are not supported');
+  return bytes;
+}
+
+/** Checks the type first, because `Buffer.from` turns each entry of an array into one byte. */
+function toBuffer(name: string, pem: unknown): Buffer {
+  if (typeof pem === 'string') return Buffer.from(pem);
+  if (types.isUint8Array(pem) || types.isArrayBuffer(pem)) return Buffer.from(new Uint8Array(pem));
+  throw wrongType(name, 'a string or Uint8Array', pem);
 }
 
 function messageOf(error: unknown): string {

@@ -5,9 +5,10 @@
 export interface TlsConfig {
   /**
    * Certificates of the trusted certificate authorities (CAs). Default: the public CAs that Node.js trusts. A transport
-   * that authenticates by certificate has no default, because anyone can get a certificate from a public CA.
+   * that authenticates by certificate has no default, because anyone can get a certificate from a public CA. An array must
+   * not be empty.
    */
-  readonly ca?: string | Uint8Array | undefined;
+  readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** This side's certificate, followed by any intermediate certificates. A transport always needs one. */
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
