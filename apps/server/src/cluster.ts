@@ -14,6 +14,7 @@ import { stopSocketVariable } from './cluster/stop-socket.js';
 import { stopCluster } from './cluster/stop.js';
 import { readFlags } from './flags/flags.js';
 import { settleDirectory } from './flags/directory.js';
+import { watchSignals } from './signals.js';
 import { exitCodes, reportLostOutput, UsageError } from './usage-error.js';
 import { version } from './version.js';
 
@@ -76,13 +77,10 @@ function report(message: string, name: string = program.name): void {
   process.stderr.write(`${name}: ${escapeControls(message, '\n')}\n`);
 }
 
-/** Aborts on the first signal. A second signal terminates the process and its nodes. */
+/** Aborts on the first signal. A second SIGINT or SIGTERM terminates the process and its nodes. */
 function stopSignal(): AbortSignal {
   const controller = new AbortController();
-  const onSignal = (): void => {
-    if (controller.signal.aborted) process.exit(exitCodes.failed);
-    controller.abort();
-  };
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal).on('SIGHUP', onSignal);
+  const stop = (): void => controller.abort();
+  watchSignals({ stop, hangUp: stop, force: () => process.exit(exitCodes.failed) });
   return controller.signal;
 }

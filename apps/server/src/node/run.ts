@@ -10,6 +10,7 @@ import type { Log } from './log.js';
 import type { ServerOptions } from './options.js';
 import { openStderr } from './stderr.js';
 import { writeFoundedMark, checkEarlierData } from './earlier-data.js';
+import { watchSignals } from '../signals.js';
 import { exitCodes, UsageError } from '../usage-error.js';
 import { version } from '../version.js';
 
@@ -67,13 +68,17 @@ async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) =
 }
 
 function watchProcess(options: ServerOptions, log: Log, end: (ending: Ending) => void): void {
-  let signals = 0;
-  const onSignal = (signal: NodeJS.Signals, number: number): void => {
-    signals += 1;
-    if (signals > 1) process.exit(128 + number);
-    end({ kind: 'asked', by: signal });
-  };
-  process.on('SIGTERM', onSignal).on('SIGINT', onSignal);
+  // Stdin does not count, because the nohup of macOS leaves it on the terminal. Windows sends SIGHUP only when the console
+  // closes, and then terminates the process.
+  const hasTerminal = process.stdout.isTTY || process.stderr.isTTY || process.platform === 'win32';
+  watchSignals({
+    stop: (signal) => end({ kind: 'asked', by: signal }),
+    force: (signalNumber) => process.exit(128 + signalNumber),
+    hangUp() {
+      if (hasTerminal) end({ kind: 'asked', by: 'SIGHUP' });
+      else log.logger('info', 'ignoring SIGHUP; send SIGTERM to stop the server', { event: 'signal_ignored' });
+    },
+  });
   if (options.stopOnStdinEnd) {
     const ended = (): void => end({ kind: 'asked', by: 'the end of stdin' });
     process.stdin.on('end', ended).on('error', ended).resume();
