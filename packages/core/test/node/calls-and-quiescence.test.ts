@@ -65,13 +65,13 @@ describe('a group with occasional calls', () => {
   test('never announces quiescence while its leader runs a job', async () => {
     const { clock, members, run, transports } = await group();
     const leader = leaderOf(members);
-    const job = leader.whileLeader(
+    const stopJob = leader.whileLeader(
       ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve())),
     );
     await clock.advance(1000);
     const send = vi.spyOn(transports.get(leader.id)!, 'send');
     await run('read', 'follower', repeated(600));
-    watch(job.stop());
+    watch(stopJob());
     await clock.settle();
     const appends = send.mock.calls.flatMap(([, messages]) => messages).filter((one) => one.type === 'appendEntries');
     expect(new Set(appends.map(({ quiesce }) => quiesce))).toEqual(new Set([false]));
