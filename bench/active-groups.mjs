@@ -2,9 +2,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { againstFlag, checkoutsOf, comparisonOf, rotated } from './harness/compare.mjs';
-import { count, counts, positive, someOf } from './harness/flags.mjs';
+import { count, counts, positive, someOf, toggle } from './harness/flags.mjs';
 import { freeAddresses, kill, startWorker, waitFor } from './harness/processes.mjs';
 import { sum } from './harness/report.mjs';
+import { warmUpCallers } from './harness/warm-up.mjs';
 
 /** @import { ActiveMemberOptions, Commands } from './workers/active-member.mjs' */
 /** @typedef {import('../scripts/child.mjs').Child<Commands>} Member */
@@ -22,9 +23,12 @@ export const flags = {
   transports: someOf(['tcp', 'grpc'], 'transports'),
   groups: counts([1, 16, 256, 1000], 'numbers of groups'),
   callers: count(256, 'concurrent callers, divided among the processes by the groups that they lead'),
+  'callers-per-group': toggle(
+    'give each group that many callers instead; use it with few groups, such as --groups 1,16',
+  ),
   rounds: count(2, 'rounds, each with new processes'),
   seconds: positive(2, 'duration of each measurement'),
-  'warm-up-calls': count(30_000, 'writes before the first measurement; later ones follow two writes per group'),
+  'warm-up-calls': count(40_000, 'writes before each measurement, multiplied for groups with more than 32 callers'),
 };
 
 const concurrentStarts = 256;
@@ -52,7 +56,7 @@ export async function run(values, directory) {
 }
 
 /**
- * Adds groups to the same processes between measurements, so that they stay warm.
+ * Adds groups to the same processes between measurements, and warms them up again, because more groups run other code.
  * @param {{ checkout: string, transport: string }} subject
  * @param {string} directory
  * @param {Values} values
@@ -64,13 +68,15 @@ async function* sweep(subject, directory, values) {
   );
   let started = 0;
   for (const groups of values.groups.toSorted((a, b) => a - b)) {
-    const warmUpCalls = Math.max(2 * groups, started === 0 ? values['warm-up-calls'] : 0);
     while (started < groups) {
       const length = Math.min(concurrentStarts, groups - started);
       await Promise.all(members.map(({ call }) => call('addGroups', length)));
       started += length;
     }
-    yield { groups, ...(await measure(members, warmUpCalls, values)) };
+    const callers = values.callers * (values['callers-per-group'] ? groups : 1);
+    // Most code runs once per batch, and the callers of a group share one.
+    const warmUpCalls = values['warm-up-calls'] * Math.max(1, callers / groups / warmUpCallers);
+    yield { groups, ...(await measure(members, warmUpCalls, { ...values, callers })) };
   }
   await kill(members.map(({ child }) => child));
   rmSync(directory, { recursive: true });

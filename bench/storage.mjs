@@ -5,6 +5,7 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { count, oneOf, positive } from './harness/flags.mjs';
 import { median } from './harness/report.mjs';
+import { singleCallerCalls } from './harness/warm-up.mjs';
 
 export const description = `Measures durable appends of 256-byte entries, alternating with plain write and fdatasync calls of the same
 size on a preallocated file. Then measures how long a large log takes to open and to read. Set TMPDIR to choose the disk.`;
@@ -14,9 +15,11 @@ export const flags = {
   rounds: count(11, 'rounds for each batch size'),
   seconds: positive(0.4, 'duration of each measurement'),
   entries: count(1_000_000, 'entries in the large log'),
+  'warm-up-calls': count(singleCallerCalls, 'single appends and plain writes before the first measurement'),
 };
 
 /** @typedef {() => Promise<import('@raft/core').Storage>} OpenLog */
+/** @typedef {{ seconds?: number, calls?: number }} Extent */
 
 const data = new Uint8Array(256).fill(7);
 
@@ -29,7 +32,7 @@ const batch = (firstIndex, length) => ({
  * @param {import('./harness/flags.mjs').Values<typeof flags>} values
  * @param {string} parentDirectory
  */
-export async function run({ storage, rounds, seconds, entries }, parentDirectory) {
+export async function run({ storage, rounds, seconds, entries, 'warm-up-calls': warmUpCalls }, parentDirectory) {
   const directory = join(parentDirectory, 'log');
   /** @type {OpenLog} */
   const open = async () => {
@@ -37,16 +40,20 @@ export async function run({ storage, rounds, seconds, entries }, parentDirectory
     await log.open({ clusterId: 'bench', nodeId: '1', groupId: 'bench' });
     return log;
   };
+  const rawPath = join(parentDirectory, 'raw');
+  await appendRate(open, 1, { calls: warmUpCalls });
+  rmSync(directory, { recursive: true });
+  await diskRate(rawPath, data.length, { calls: warmUpCalls });
   const appends = [];
   for (const batchEntries of [1, 16, 256]) {
     const rates = [];
     const ratios = [];
     for (let round = 0; round < rounds; round++) {
-      const rate = await appendRate(open, batchEntries, seconds);
+      const rate = await appendRate(open, batchEntries, { seconds });
       rmSync(directory, { recursive: true });
       rates.push(rate);
       // The size of such a batch in the file backend, with its headers.
-      ratios.push(rate / (await diskRate(join(parentDirectory, 'raw'), 272 * batchEntries + 56, seconds)));
+      ratios.push(rate / (await diskRate(rawPath, 272 * batchEntries + 56, { seconds })));
     }
     appends.push({ batchEntries, batchesPerSecond: median(rates), ratioToDisk: median(ratios) });
   }
@@ -54,25 +61,25 @@ export async function run({ storage, rounds, seconds, entries }, parentDirectory
   return { results: [...appends, replay], tables: [appends, [replay]] };
 }
 
-/** @type {(open: OpenLog, batchEntries: number, seconds: number) => Promise<number>} */
-async function appendRate(open, batchEntries, seconds) {
+/** @type {(open: OpenLog, batchEntries: number, extent: Extent) => Promise<number>} */
+async function appendRate(open, batchEntries, extent) {
   const log = await open();
   // The first append creates the files.
   await log.append(batch(1, batchEntries));
-  const rate = await callsPerSecond(seconds, (call) => log.append(batch(1 + (call + 1) * batchEntries, batchEntries)));
+  const rate = await callsPerSecond(extent, (call) => log.append(batch(1 + (call + 1) * batchEntries, batchEntries)));
   await log.close();
   return rate;
 }
 
-/** @type {(path: string, bytes: number, seconds: number) => Promise<number>} */
-async function diskRate(path, bytes, seconds) {
+/** @type {(path: string, bytes: number, extent: Extent) => Promise<number>} */
+async function diskRate(path, bytes, extent) {
   const blocks = Math.floor(2 ** 24 / bytes);
   const block = Buffer.alloc(bytes, 7);
   const [writeAt, sync] = [promisify(write), promisify(fdatasync)];
   const fd = openSync(path, 'w');
   writeSync(fd, Buffer.alloc(blocks * bytes));
   fsyncSync(fd);
-  const rate = await callsPerSecond(seconds, async (call) => {
+  const rate = await callsPerSecond(extent, async (call) => {
     await writeAt(fd, block, 0, bytes, (call % blocks) * bytes);
     await sync(fd);
   });
@@ -80,11 +87,11 @@ async function diskRate(path, bytes, seconds) {
   return rate;
 }
 
-/** @type {(seconds: number, work: (call: number) => Promise<unknown>) => Promise<number>} */
-async function callsPerSecond(seconds, work) {
+/** @type {(extent: Extent, work: (call: number) => Promise<unknown>) => Promise<number>} */
+async function callsPerSecond({ seconds = 0, calls: minCalls = 0 }, work) {
   const startedAt = performance.now();
   let calls = 0;
-  while (performance.now() - startedAt < 1000 * seconds) await work(calls++);
+  while (calls < minCalls || performance.now() - startedAt < 1000 * seconds) await work(calls++);
   return (1000 * calls) / (performance.now() - startedAt);
 }
 

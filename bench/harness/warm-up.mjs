@@ -7,14 +7,16 @@ import { count, positive } from './flags.mjs';
 const defaultCalls = 30_000;
 /** Few enough that the calls are spread over about a thousand batches. */
 export const warmUpCallers = 32;
-const singleCallerShare = 0.1;
+/** The CPU time of a single write still halves between the 2,500th and the 10,000th. */
+const singleCallerShare = 1 / 3;
+export const singleCallerCalls = defaultCalls * singleCallerShare;
 
 /** @type {<T>(flag: import('./flags.mjs').Flag<T>) => import('./flags.mjs').Flag<T | undefined>} */
 const optional = (flag) => ({ ...flag, fallback: undefined });
 
 export const warmUpFlags = {
   'warm-up-calls': optional(
-    count(defaultCalls, `concurrent calls in a warm-up; one caller then adds a tenth (default: ${defaultCalls})`),
+    count(defaultCalls, `concurrent calls in a warm-up; one caller then adds a third (default: ${defaultCalls})`),
   ),
   'warm-up': optional(positive(1, 'warm up for this many seconds instead; with --warm-up-calls, until both are done')),
 };
