@@ -117,3 +117,9 @@ test.each([
 ])('names the cause: %s', (message, change) => {
   expect(() => new TlsIdentity({ ...valid, ...change } as MutualTls, () => {}, 'client')).toThrow(message);
 });
+
+test('warns that it ignores a revocation list', () => {
+  const messages: string[] = [];
+  void new TlsIdentity({ crl: 'list' } as never, (_, message) => void messages.push(message), 'client');
+  expect(messages).toEqual(['ignoring tls.crl, which is not supported']);
+});

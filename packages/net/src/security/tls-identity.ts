@@ -17,6 +17,8 @@ export interface TlsMaterial {
 
 type Pem = Pick<TlsConfig, 'ca' | 'cert' | 'key'>;
 const parts = ['ca', 'cert', 'key'] as const;
+/** Options of Node.js that restrict who can connect, so ignoring them silently would be unsafe. */
+const unsupported = ['crl', 'ciphers', 'minVersion', 'checkServerIdentity'];
 type ServerCheck = typeof checkServerIdentity;
 
 /** Holds this side's TLS credentials and verifies the other side's certificate. */
@@ -39,6 +41,8 @@ export class TlsIdentity {
     this.#required = side === 'client' ? [] : this.requiresCertificate ? parts : ['cert', 'key'];
     this.#tls = tls;
     this.#logger = guardLogger(logger);
+    for (const name of unsupported.filter((one) => Reflect.get(tls, one) !== undefined))
+      this.#logger('warn', `ignoring tls.${name}, which is not supported`, { event: 'option_ignored', name });
     this.#pem = read(tls);
     try {
       this.#material = prepare(this.#pem, this.#required);
