@@ -8,7 +8,7 @@ import { PendingCalls } from '../../src/node/calls/pending-calls.js';
 import { watch } from './support/outcome.js';
 import type { Outcome } from './support/outcome.js';
 
-const limits = { maxMessageBytes: 1000, maxInflightBytes: 10_000, maxUncommittedBytes: 10_000, retryDelayMs: 50 };
+const limits = { maxMessageBytes: 1000, maxInflightBytes: 10_000, maxUncommittedBytes: () => 10_000, retryDelayMs: 50 };
 
 /** Queues one call with `count` commands. */
 function proposed(count: number) {
