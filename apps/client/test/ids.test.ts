@@ -24,6 +24,13 @@ test.each(ids)('every command accepts the ID %s', async (id) => {
   expect(await addressesOf('h:3', client, options)).toEqual(['h:3']);
 });
 
+test('an ID is resolved without waiting for other servers', async () => {
+  const status = async (address: string) =>
+    address === 'h:1' ? new Promise(() => {}) : { id: '2', membership: { index: 1, addresses: {} } };
+  const options = { addresses: ['h:1', 'h:2'] } as unknown as CommonOptions;
+  expect(await addressesOf('2', { status } as unknown as AdministeredCluster, options)).toEqual(['h:2']);
+});
+
 test('members that are not separated by commas are not taken for an ID', () => {
   expect(() => parseServers('1=h:1 2=h:2')).toThrow('separate nodes with commas');
   expect(() => readMembers(['add', '4=h:4;5=h:5'])).toThrow('separate nodes with commas');

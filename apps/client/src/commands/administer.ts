@@ -145,7 +145,7 @@ export async function addressesOf(
   options: CommonOptions,
 ): Promise<readonly string[]> {
   if (server !== undefined && options.addresses.includes(server)) return [server];
-  const responses = await fetchStatuses(options.addresses, client);
+  const responses = await fetchStatuses(options.addresses, client, server);
   if (server === undefined) return responses.map(({ address }) => address);
   const responded = responses.flatMap((response) => ('status' in response ? [response] : []));
   const itself = responded.find((response) => response.status.id === server)?.address;

@@ -12,12 +12,23 @@ export type StatusResponse =
   | { readonly address: string; readonly status: KvStatus }
   | { readonly address: string; readonly error: string; readonly isRejection?: boolean };
 
-/** Fetches the status of the named servers, and then of the other members that they report. */
+/**
+ * Fetches the status of the named servers, and then of the other members that they report. Returns
+ * only the status of node `wantedId` as soon as a named server has that ID.
+ */
 export async function fetchStatuses(
   addresses: readonly string[],
   client: Pick<KvClient, 'status'>,
+  wantedId?: string,
 ): Promise<StatusResponse[]> {
-  const named = await Promise.all(addresses.map(async (address) => ask(address, client)));
+  const asking = addresses.map(async (address) => ask(address, client));
+  const wanted = await new Promise<StatusResponse | undefined>((resolve) => {
+    for (const one of asking)
+      void one.then((response) => 'status' in response && response.status.id === wantedId && resolve(response));
+    void Promise.all(asking).then(() => resolve(undefined));
+  });
+  if (wanted !== undefined) return [wanted];
+  const named = await Promise.all(asking);
   // A server may have another address in the membership than the one in `--peers`.
   const known = new Set(named.map((response) => ('status' in response ? response.status.id : undefined)));
   const { addresses: members = {}, learners = [] } = latestOf(named)?.membership ?? {};

@@ -5,6 +5,9 @@ import { suggestsOtherTransport, otherTransport, shortReason, probeServer } from
 import { probeTls } from './probe-tls.js';
 import type { Cluster } from './transports.js';
 
+/** The client reads `isConnected` to leave a server that does not complete its handshake. */
+type HandshakeChannel = Channel & { readonly isConnected?: boolean | undefined };
+
 /** Milliseconds to wait for checks that are in progress at the deadline. */
 const graceMs = 500;
 
@@ -73,12 +76,15 @@ export class Attempts implements Connector {
     this.allSpeakOther.catch(() => {});
   }
 
-  connect(address: Address, options?: ConnectOptions): Channel {
-    const channel = this.#connector.connect(address, options);
+  connect(address: Address, options?: ConnectOptions): HandshakeChannel {
+    const channel: HandshakeChannel = this.#connector.connect(address, options);
     const responded = (): unknown => this.#responded.add(address);
     return {
       get closed() {
         return channel.closed;
+      },
+      get isConnected() {
+        return channel.isConnected;
       },
       request: (payload, options) => {
         const response = channel.request(payload, options);

@@ -56,6 +56,9 @@ export async function probeServer(
 /** Shortens a transport error for a message that already includes the address. */
 export function shortReason(error: unknown, address: string): string {
   if (error instanceof ChannelError && error.failure === 'noListener') return 'connection refused';
+  // The client has withdrawn a request from a server that it was still connecting to.
+  if (error instanceof ChannelError && error.code === 'RAFT_ABORTED' && error.delivered === 'no')
+    return 'did not respond';
   const message = error instanceof Error ? error.message : String(error);
   const after = message.includes(address) ? message.slice(message.indexOf(address) + address.length) : message;
   return /^[^:]*: (.+)$/s.exec(after)?.[1] ?? after.trim();

@@ -62,6 +62,11 @@ export class NetworkChannel implements Channel {
     return this.#closed;
   }
 
+  /** Whether the handshake is complete. Until then, a client can withdraw its requests and use another server. */
+  get isConnected(): boolean {
+    return this.#open !== undefined;
+  }
+
   request(payload: Uint8Array, options: RequestOptions = {}): Promise<Uint8Array> {
     const rejection = this.#validate(payload, options);
     if (rejection !== undefined) return Promise.reject(rejection);

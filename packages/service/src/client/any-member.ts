@@ -34,25 +34,27 @@ export async function callAnyMember<Type extends ClusterResponse['type']>(
   let hasTimedOut = false;
   const skip = (address: string, error: unknown): undefined => {
     if (!(error instanceof RaftError) || !serverErrors.has(error.code)) throw error;
-    hasTimedOut = error.code === 'RAFT_TIMEOUT';
     reasons.push(`${address}: ${error.message}`);
     return undefined;
   };
 
   const statusOptions = { timeoutMs: Math.min(dispatcher.options.timeoutMs, timeoutMs / 4), signal };
-  const members = await findMembers(dispatcher, statusOptions, skip, isStale);
-  for (const address of members) {
+  let hasMembers = false;
+  for await (const address of findMembers(dispatcher, statusOptions, skip, isStale)) {
+    hasMembers = true;
     const options = { timeoutMs: Math.max(1, deadline - clock.now()), signal };
     const answer = await dispatcher.callServer(address, request, options).catch((error: unknown) => {
       if (request.kind === 'change' && error instanceof RaftError && mayHaveRun(error))
         throw new UnknownOutcomeError(`${address}: ${reasonOf(error)}`, { cause: error });
-      return skip(address, error);
+      skip(address, error);
+      hasTimedOut = (error as RaftError).code === 'RAFT_TIMEOUT';
+      return undefined;
     });
     if (answer !== undefined) return { address, answer };
     if (clock.now() >= serverDeadline) break;
   }
   const details = reasons.join('; ') || 'no server is a member of a cluster';
-  if (members.length === 0 || hasTimedOut || clock.now() >= serverDeadline)
+  if (!hasMembers || hasTimedOut || clock.now() >= serverDeadline)
     throw new TimeoutError(`the ${request.type} was not run: ${details}`);
   throw new ChannelError(
     'RAFT_CHANNEL_REFUSED',
@@ -65,18 +67,29 @@ function mayHaveRun(error: RaftError): boolean {
   return error instanceof ChannelError ? isMaybeDone(error, false) : error.maybeDone;
 }
 
-/** Returns the addresses of the members that respond, including those that the configured servers name. */
-async function findMembers(
+/**
+ * Yields the addresses of the members that respond, including those that the configured servers name. No member ranks
+ * above the leader, so it is yielded without waiting for the others.
+ */
+async function* findMembers(
   dispatcher: Dispatcher<never>,
   options: CallOptions,
   skip: (address: string, error: unknown) => undefined,
   isStale: boolean,
-): Promise<readonly string[]> {
+): AsyncGenerator<string, void> {
   const { servers } = dispatcher;
   const asked = new Set<string>();
   const found: { readonly address: string; readonly rank: number }[] = [];
+  let onLeader!: (address: string) => void;
+  const leader = new Promise<string>((resolve) => (onLeader = resolve));
+  const askAll = async (rounds: number): Promise<undefined> => {
+    if (rounds === 0) return;
+    const fresh = new Set(
+      [...servers.configured, ...(isStale ? [] : servers.addresses)].filter((address) => !asked.has(address)),
+    );
+    await Promise.all([...fresh].map((address) => ask(address).then(() => askAll(rounds - 1))));
+  };
   const ask = async (address: string): Promise<void> => {
-    if (asked.has(address)) return;
     asked.add(address);
     const answer = await dispatcher.callServer(address, statusRequest, options).catch((error) => skip(address, error));
     if (answer === undefined) return;
@@ -86,9 +99,12 @@ async function findMembers(
     if (isStale) found.push({ address, rank: commitIndex });
     else if (role === 'leader') found.push({ address, rank: 1 });
     else if (!removed && [...voters, ...learners, ...outgoing].includes(id)) found.push({ address, rank: 0 });
+    if (!isStale && role === 'leader') onLeader(address);
   };
   // With discovery, the first round may only wait for the addresses.
-  for (let round = 0; round < (servers.canLookUp ? 3 : 2); round++)
-    await Promise.all([...servers.configured, ...(isStale ? [] : servers.addresses)].map(ask));
-  return found.toSorted((a, b) => b.rank - a.rank).map(({ address }) => address);
+  const asking = askAll(servers.canLookUp ? 3 : 2);
+  const first = await Promise.race([leader, asking]);
+  if (first !== undefined) yield first;
+  await asking;
+  for (const { address } of found.toSorted((a, b) => b.rank - a.rank)) if (address !== first) yield address;
 }

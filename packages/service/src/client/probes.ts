@@ -3,10 +3,10 @@ import type { ClusterGuard } from './cluster-guard.js';
 import { reachTimeoutMs } from './discovery.js';
 import type { Lifetime } from './lifetime.js';
 import type { SendLimits } from './send-limits.js';
-import type { Servers } from './servers.js';
+import type { ServerChannel, Servers } from './servers.js';
 import { SharedTasks } from './shared-tasks.js';
 
-/** Milliseconds for which an untried server is probed alone. */
+/** Milliseconds for which a server is tried alone. */
 const headStartMs = 250;
 
 /**
@@ -20,6 +20,7 @@ export class Probes {
   readonly #lifetime: Lifetime;
   readonly #guard: ClusterGuard;
   readonly #races: SharedTasks;
+  readonly #handshakes: SharedTasks;
   readonly #probes: SharedTasks;
 
   constructor(servers: Servers, lifetime: Lifetime, guard: ClusterGuard) {
@@ -27,6 +28,7 @@ export class Probes {
     this.#lifetime = lifetime;
     this.#guard = guard;
     this.#races = new SharedTasks(lifetime);
+    this.#handshakes = new SharedTasks(lifetime);
     this.#probes = new SharedTasks(lifetime);
   }
 
@@ -35,14 +37,32 @@ export class Probes {
     return this.#races.join(address, 'the first request', limits, () => this.#race(address));
   }
 
+  /**
+   * Like {@link reach}, for a server that needs no probe because its handshake shows whether it is up. Fails over if an
+   * alternative responds first. The handshake continues, so a server that is only slow can be used later.
+   */
+  raceHandshake(address: Address, channel: ServerChannel): Promise<void> {
+    return this.#handshakes.run(address, async () => {
+      const isStuck = (): boolean => channel.isConnected === false && this.#servers.target === address;
+      await this.#lifetime.pause(headStartMs);
+      if (!isStuck()) return;
+      // If no alternative responds either, the waiting requests report the server's own error.
+      const winner = await this.#firstAlternative(address).catch(() => undefined);
+      if (winner !== undefined && isStuck()) this.#servers.divert(address, winner);
+    });
+  }
+
+  #firstAlternative(address: Address): Promise<Address> {
+    return Promise.any(this.#servers.alternativesTo(address).map((other) => this.#probe(other).then(() => other)));
+  }
+
   async #race(address: Address): Promise<void> {
     const servers = this.#servers;
     const probe = this.#probe(address);
     await this.#lifetime.pause(headStartMs, undefined, probe);
     if (!servers.isUntried(address)) return;
-    const others = servers.alternativesTo(address).map((other) => this.#probe(other).then(() => other));
     // If no alternative responds either, the server's own error is reported.
-    const winner = await Promise.race([probe, Promise.any(others).catch(() => probe)]);
+    const winner = await Promise.race([probe, this.#firstAlternative(address).catch(() => probe)]);
     if (winner === undefined) return;
     servers.divert(address, winner);
     throw new ChannelError('RAFT_TIMEOUT', `no response within ${headStartMs} ms`, 'no');

@@ -8,13 +8,14 @@ import type { Attempt } from '../call.js';
 import { ClusterGuard, historyIdOf } from '../cluster-guard.js';
 import type { Discovery } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
+import { LinkedController } from '../linked-controller.js';
 import { Probes } from '../probes.js';
 import { Relocation } from '../relocation.js';
 import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import { countDown, type SendLimits } from '../send-limits.js';
-import type { Servers } from '../servers.js';
+import type { ServerChannel, Servers } from '../servers.js';
 import type { Slot } from '../session-window.js';
 import { StrandedCommands } from '../stranded-commands.js';
 import { failure, type Outcome } from './stage.js';
@@ -49,6 +50,8 @@ export interface SentAttempt {
   readonly address: string;
   /** Whether the request acknowledged all earlier commands of its session. */
   wasOldest: boolean;
+  /** Set if the request was aborted because the client left its server during the handshake. */
+  isWithdrawn?: true;
   readonly token?: string | undefined;
 }
 
@@ -206,14 +209,40 @@ export class ConnectionStage {
     // A node reports when it may have lost a command of a session. Retrying sooner at the node in this process would only
     // append duplicates, and most of them while it is catching up.
     const awaitsNode = slot !== undefined && channel.isInProcess === true;
-    return channel.request(request.encode(header), {
+    const payload = request.encode(header);
+    const withdrawal = channel.isConnected === false ? new LinkedController(call.limits.signal) : undefined;
+    const response = channel.request(payload, {
       timeoutMs: awaitsNode ? leftMs : Math.min(attempt.timeoutMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
-      signal: call.limits.signal,
+      signal: withdrawal?.signal ?? call.limits.signal,
       onLateAnswer: onLateAnswer && ((bytes) => onLateAnswer(decodeServerResponse(protocol, bytes, address, request))),
     });
+    if (withdrawal !== undefined) void this.#withdrawIfStuck(sent, channel, response, withdrawal);
+    return response;
+  }
+
+  /** Aborts a request that is still waiting for the handshake when the client has moved to another server. */
+  async #withdrawIfStuck(
+    sent: SentAttempt,
+    channel: ServerChannel,
+    response: Promise<unknown>,
+    withdrawal: LinkedController,
+  ): Promise<void> {
+    const { servers, lifetime } = this.#parts;
+    let isSettled = false;
+    const settle = (): void => {
+      isSettled = true;
+      withdrawal.unlink();
+    };
+    response.then(settle, settle);
+    do {
+      await this.#probes.raceHandshake(sent.address, channel);
+      if (isSettled || channel.isConnected !== false || lifetime.isClosed) return;
+    } while (servers.target === sent.address);
+    sent.isWithdrawn = true;
+    withdrawal.abort(undefined);
   }
 
   /** Sends a filler for each failed command just before `slot`. See `Protocol.filler`. */
@@ -259,7 +288,10 @@ export class ConnectionStage {
     }
   }
 
-  #failed({ attempt, address }: SentAttempt, error: unknown): Outcome {
+  #failed({ attempt, address, isWithdrawn }: SentAttempt, error: unknown): Outcome {
+    // Only the channel knows for certain that the request was not sent, so keep its `delivered`.
+    if (isWithdrawn && error instanceof ChannelError && error.code === 'RAFT_ABORTED')
+      error = new ChannelError('RAFT_CHANNEL_LOST', `cannot reach ${address}: no handshake yet`, error.delivered);
     if (!(error instanceof RaftError)) return failure(error);
     const { servers, lifetime } = this.#parts;
     // The server may have been downgraded.
