@@ -69,3 +69,6 @@ export const maxDelayMs = 60_000;
 
 /** Higher log indexes come from the clock in microseconds, so no later history reuses them as lease ids or revisions. */
 export const minUniqueId = 1e15;
+
+/** The length of a `poll_group`. It is random, and long enough that two clients never choose the same one. */
+export const pollGroupBytes = 16;

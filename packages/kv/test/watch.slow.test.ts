@@ -233,6 +233,23 @@ describe('a server-side watch', () => {
     expect([one.value!.next, all.value!.next, other.settled]).toEqual([5, 5, false]);
   });
 
+  it('shares a progress response only with watches of its group', async () => {
+    const node = new LiveNode();
+    const watches = new Watches(node, 10);
+    const start = (group: string | undefined, id: number) =>
+      watches.next({ select: key('k'), from: 1, waitMs: 60_000, tag: group ? { group, id } : undefined }, {});
+    const [oldest, idle, foreign, untagged] = [start('a', 1), start('a', 2), start('b', 3), start(undefined, 4)];
+    await settled();
+    node.apply(encodeSet('other', 'v'));
+    expect(await Promise.all([oldest, foreign, untagged])).toEqual([
+      { changes: [], next: 2, idlePollIds: [2] },
+      { changes: [], next: 2, idlePollIds: [] },
+      { changes: [], next: 2 },
+    ]);
+    // The first response may have been lost, so progress is reported again without another write.
+    expect(await idle).toMatchObject({ changes: [], next: 2 });
+  });
+
   it('survives unrelated changes being evicted while it waits', async () => {
     const node = new LiveNode({ maxHistoryChanges: 5 });
     const watches = new Watches(node, 10);

@@ -9579,6 +9579,12 @@ export namespace kv {
             /** WatchRequest waitMs. */
             waitMs: number;
 
+            /** WatchRequest pollGroup. */
+            pollGroup: Uint8Array;
+
+            /** WatchRequest pollId. */
+            pollId: number;
+
             /** WatchRequest select. */
             select?: ("key"|"prefix");
 
@@ -9618,6 +9624,12 @@ export namespace kv {
                 /** WatchRequest waitMs */
                 waitMs?: (number|null);
 
+                /** WatchRequest pollGroup */
+                pollGroup?: (Uint8Array|null);
+
+                /** WatchRequest pollId */
+                pollId?: (number|null);
+
                 /** WatchRequest select */
                 select?: ("key"|"prefix");
 
@@ -9631,6 +9643,8 @@ export namespace kv {
               prefix?: Uint8Array|null;
               fromRevision?: number|null;
               waitMs?: number|null;
+              pollGroup?: Uint8Array|null;
+              pollId?: number|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ select?: undefined; key?: null; prefix?: null }|{ select?: "key"; key: Uint8Array; prefix?: null }|{ select?: "prefix"; key?: null; prefix: Uint8Array })
@@ -9662,6 +9676,9 @@ export namespace kv {
             /** WatchResponse nextRevision. */
             nextRevision: number;
 
+            /** WatchResponse idlePollIds. */
+            idlePollIds: number[];
+
             /**
              * Encodes the specified WatchResponse message. Does not implicitly {@link kv.v1.WatchResponse.verify|verify} messages.
              * @param message WatchResponse message or plain object to encode
@@ -9691,6 +9708,9 @@ export namespace kv {
 
                 /** WatchResponse nextRevision */
                 nextRevision?: (number|null);
+
+                /** WatchResponse idlePollIds */
+                idlePollIds?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -12047,6 +12047,8 @@ export const kv = $root.kv = (() => {
             WatchRequest.prototype.prefix = null;
             WatchRequest.prototype.fromRevision = 0;
             WatchRequest.prototype.waitMs = 0;
+            WatchRequest.prototype.pollGroup = $util.newBuffer([]);
+            WatchRequest.prototype.pollId = 0;
 
             $defineOneOf(WatchRequest.prototype, "select", ["key", "prefix"]);
 
@@ -12062,6 +12064,10 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint64(message.fromRevision);
                 if (message.waitMs != null && $hasOwn.call(message, "waitMs") && message.waitMs !== 0)
                     writer.uint32(32).uint32(message.waitMs);
+                if (message.pollGroup != null && $hasOwn.call(message, "pollGroup") && message.pollGroup.length)
+                    writer.uint32(42).bytes(message.pollGroup);
+                if (message.pollId != null && $hasOwn.call(message, "pollId") && $isNonZero(message.pollId))
+                    writer.uint32(48).uint64(message.pollId);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12120,6 +12126,24 @@ export const kv = $root.kv = (() => {
                                 delete message.waitMs;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.pollGroup = value;
+                            else
+                                delete message.pollGroup;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.pollId = value;
+                            else
+                                delete message.pollId;
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -12134,12 +12158,14 @@ export const kv = $root.kv = (() => {
 
             const WatchResponse = function (properties) {
                 this.changes = [];
+                this.idlePollIds = [];
                 if (properties)
                     $assign(this, properties);
             };
 
             WatchResponse.prototype.changes = $util.emptyArray;
             WatchResponse.prototype.nextRevision = 0;
+            WatchResponse.prototype.idlePollIds = $util.emptyArray;
 
             WatchResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12150,6 +12176,8 @@ export const kv = $root.kv = (() => {
                         $root.kv.v1.Change.encode(message.changes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.nextRevision != null && $hasOwn.call(message, "nextRevision") && $isNonZero(message.nextRevision))
                     writer.uint32(16).uint64(message.nextRevision);
+                if (message.idlePollIds != null && message.idlePollIds.length)
+                    writer.uint32(26).uint64s(message.idlePollIds);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -12191,6 +12219,20 @@ export const kv = $root.kv = (() => {
                                 message.nextRevision = value;
                             else
                                 delete message.nextRevision;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.idlePollIds && message.idlePollIds.length))
+                                    message.idlePollIds = [];
+                                $readUint64s(reader, message.idlePollIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.idlePollIds && message.idlePollIds.length))
+                                message.idlePollIds = [];
+                            message.idlePollIds.push($readUint64(reader));
                             continue;
                         }
                     }

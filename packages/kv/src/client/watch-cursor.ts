@@ -13,7 +13,7 @@ import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
-import { sharePoll } from './watch-polls.js';
+import { type PollPosition, WatchPolls } from './watch-polls.js';
 
 /**
  * How long a server waits for a change before sending an empty response, in milliseconds. Reduced for short timeouts.
@@ -73,12 +73,14 @@ export class WatchCursor {
     // Reads fail over to another server after half their timeout, so the long poll must end before then.
     const waitMs = Math.floor(Math.min(maxWaitMs, this.timeoutMs / 4));
     const { next, timeoutMs } = this;
-    const poll = { request: (waitMs: number) => this.#request(waitMs, next), waitMs, timeoutMs, signal };
+    const request = (waitMs: number, position: PollPosition = { fromRevision: next }): PreparedRequest<'watch'> =>
+      this.#request(waitMs, position);
+    const poll = { request, waitMs, timeoutMs, signal };
     // A request for the current state must not get the response to an earlier request.
     const mayShare = next > 0 && waitMs > 0 && this.#history?.isCurrent === true;
     const send = (): Promise<KvChanges> =>
       mayShare
-        ? sharePoll(this.#dispatcher, `${next} ${waitMs} ${timeoutMs} ${this.#selectionKey}`, poll)
+        ? WatchPolls.of(this.#dispatcher).share(`${waitMs} ${timeoutMs} ${this.#selectionKey}`, next, poll)
         : LongPolls.of(this.#dispatcher).send(poll);
     return this.#receive(send, { timeoutMs, signal });
   }
@@ -131,9 +133,11 @@ export class WatchCursor {
     throw best;
   }
 
-  #request(waitMs: number, fromRevision: LogIndex = this.next): PreparedRequest<'watch'> {
-    const watch = { ...this.#select, fromRevision, waitMs };
-    return { ...watchRequest, encode: protoRequest({ watch }), history: this.#history };
+  #request(waitMs: number, position: PollPosition = { fromRevision: this.next }): PreparedRequest<'watch'> {
+    // The position of a shared poll can advance between attempts.
+    const encode: PreparedRequest['encode'] = (header) =>
+      protoRequest({ watch: { ...this.#select, ...position, waitMs } })(header);
+    return { ...watchRequest, encode, history: this.#history };
   }
 }
 

@@ -1,57 +1,160 @@
-import { TimeoutError } from '@raft/core';
-import { type Dispatcher, type History, type LongPoll, LongPolls } from '@raft/service/internal';
+import { type Address, type LogIndex, TimeoutError } from '@raft/core';
+import { type Dispatcher, type History, type LongPoll, LongPolls, type PreparedRequest } from '@raft/service/internal';
+import { pollGroupBytes } from '../limits.js';
 import type { KvChanges } from '../types.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import type { KeyValueResponse, PollResult } from '../wire/response.js';
 import { abortedError, unlessAborted } from './signals.js';
 
+/** The fields of a WatchRequest that a shared poll sets. */
+export interface PollPosition {
+  fromRevision: LogIndex;
+  readonly pollGroup?: Uint8Array;
+  readonly pollId?: number;
+}
+
+interface WatchPoll extends LongPoll<'watch'> {
+  readonly request: (waitMs: number, position?: PollPosition) => PreparedRequest<'watch'>;
+}
+
+class PendingResult {
+  resolve!: (changes: KvChanges) => void;
+  reject!: (error: unknown) => void;
+  readonly promise = new Promise<KvChanges>((resolve, reject) => Object.assign(this, { resolve, reject }));
+
+  constructor() {
+    // Each waiting watch reports the failure, and there may be none.
+    this.promise.catch(() => {});
+  }
+}
+
 interface SharedPoll {
+  readonly name: string;
+  readonly position: Required<PollPosition>;
   readonly controller: AbortController;
-  readonly done: Promise<KvChanges>;
+  /** The server of the first attempt. */
+  readonly server: Address;
+  /** Settles with the response, or earlier with progress, and is then replaced. */
+  result: PendingResult;
   watchers: number;
 }
 
 /** Each client has its own `History` objects. */
-const inFlight = new WeakMap<History, Map<string, SharedPoll>>();
+const instances = new WeakMap<History, WatchPolls>();
 
 /**
- * Sends a poll, or joins the one in flight that has the same `key` and belongs to the client's current history. The
- * result is shared, so it must not reach the application without a copy.
+ * A client's polls in one history.
  *
  * Watches that have caught up get the same next revision from the server, so they meet here. Nothing is buffered: a watch
  * that falls behind asks for another revision, and so gets its own poll.
  */
-export async function sharePoll(
-  dispatcher: Dispatcher<KeyValueResponse>,
-  key: string,
-  poll: LongPoll<'watch'>,
-): Promise<KvChanges> {
-  const { signal, timeoutMs } = poll;
-  if (signal.aborted) throw abortedError(signal);
-  const { clock } = dispatcher.options;
-  const deadline = clock.now() + timeoutMs;
-  const polls = pollsOf(dispatcher.history.current);
-  let shared = polls.get(key);
-  const hasJoined = shared !== undefined;
-  const forget = (): boolean => polls.get(key) === shared && polls.delete(key);
-  if (shared === undefined) {
-    const controller = new AbortController();
-    const sent = LongPolls.of(dispatcher).send({ ...poll, signal: controller.signal });
-    polls.set(key, (shared = { controller, done: sent.finally(forget), watchers: 0 }));
+export class WatchPolls {
+  readonly #dispatcher: Dispatcher<KeyValueResponse>;
+  /** Not from the `random` option: two clients with the same seed would skip changes on each other's progress. */
+  readonly #group = crypto.getRandomValues(new Uint8Array(pollGroupBytes));
+  readonly #byKey = new Map<string, SharedPoll>();
+  readonly #byId = new Map<number, SharedPoll>();
+  #lastId = 0;
+
+  static of(dispatcher: Dispatcher<KeyValueResponse>): WatchPolls {
+    const { current } = dispatcher.history;
+    if (!instances.has(current)) instances.set(current, new WatchPolls(dispatcher));
+    return instances.get(current)!;
   }
-  shared.watchers++;
-  try {
-    return await unlessAborted(shared.done, signal);
-  } catch (error) {
-    if (!(error instanceof TimeoutError) || !hasJoined || clock.now() >= deadline) throw error;
-    // This watch joined late, and has time left. That may be too little to find out what is wrong, so keep the error.
-    const alone = LongPolls.of(dispatcher).send(poll, deadline);
-    return await alone.catch((later: unknown) => Promise.reject(later instanceof TimeoutError ? error : later));
-  } finally {
-    if (--shared.watchers === 0 && forget()) shared.controller.abort();
+
+  private constructor(dispatcher: Dispatcher<KeyValueResponse>) {
+    this.#dispatcher = dispatcher;
+  }
+
+  /**
+   * Sends a poll, or joins the one in flight that has the same `name` and revision. The result is shared, so it must not
+   * reach the application without a copy.
+   */
+  async share(name: string, from: LogIndex, poll: WatchPoll): Promise<KvChanges> {
+    const { signal, timeoutMs } = poll;
+    if (signal.aborted) throw abortedError(signal);
+    const { clock } = this.#dispatcher.options;
+    const deadline = clock.now() + timeoutMs;
+    const joined = this.#byKey.get(keyOf(name, from));
+    const shared = joined ?? this.#send(name, from, poll);
+    shared.watchers++;
+    try {
+      return await unlessAborted(shared.result.promise, signal);
+    } catch (error) {
+      if (!(error instanceof TimeoutError) || joined === undefined || clock.now() >= deadline) throw error;
+      // This watch joined late, and has time left. That may be too little to find out what is wrong, so keep the error.
+      const alone = LongPolls.of(this.#dispatcher).send(poll, deadline);
+      return await alone.catch((later: unknown) => Promise.reject(later instanceof TimeoutError ? error : later));
+    } finally {
+      this.#leave(shared);
+    }
+  }
+
+  #send(name: string, fromRevision: LogIndex, poll: WatchPoll): SharedPoll {
+    const position = { fromRevision, pollGroup: this.#group, pollId: ++this.#lastId };
+    const controller = new AbortController();
+    const server = this.#dispatcher.servers.target;
+    const shared: SharedPoll = { name, position, controller, server, result: new PendingResult(), watchers: 0 };
+    this.#remember(shared);
+    LongPolls.of(this.#dispatcher)
+      .send({ ...poll, request: (waitMs) => poll.request(waitMs, position), signal: controller.signal })
+      .then(
+        (response) => {
+          this.#forget(shared);
+          shared.result.resolve(response);
+          this.#advanceIdle(response);
+        },
+        (error: unknown) => {
+          this.#forget(shared);
+          shared.result.reject(error);
+        },
+      );
+    return shared;
+  }
+
+  /**
+   * Gives the watches of each idle poll an empty result, as if the server had responded. The request stays in flight
+   * under the new revision, so they join it again.
+   */
+  #advanceIdle({ idlePollIds = [], next }: PollResult): void {
+    const { servers, options } = this.#dispatcher;
+    const isCurrent = WatchPolls.of(this.#dispatcher) === this;
+    const kept: SharedPoll[] = [];
+    for (const id of idlePollIds) {
+      const shared = this.#byId.get(id);
+      if (shared === undefined || next < shared.position.fromRevision) continue;
+      this.#forget(shared);
+      shared.result.resolve({ changes: [], next });
+      // Let the watches join an equal poll, or follow the client to another server or history.
+      if (this.#byKey.has(keyOf(shared.name, next)) || shared.server !== servers.target || !isCurrent) {
+        shared.controller.abort();
+        continue;
+      }
+      shared.position.fromRevision = next;
+      shared.result = new PendingResult();
+      shared.watchers++;
+      this.#remember(shared);
+      kept.push(shared);
+    }
+    // Watches return within a few microtasks, unless they have ended.
+    if (kept.length > 0)
+      options.clock.setTimer(options.clock.now(), () => kept.forEach((shared) => this.#leave(shared)));
+  }
+
+  #leave(shared: SharedPoll): void {
+    if (--shared.watchers === 0 && this.#forget(shared)) shared.controller.abort();
+  }
+
+  #remember(shared: SharedPoll): void {
+    this.#byId.set(shared.position.pollId, shared);
+    this.#byKey.set(keyOf(shared.name, shared.position.fromRevision), shared);
+  }
+
+  /** Returns false if the poll was already forgotten. */
+  #forget({ name, position }: SharedPoll): boolean {
+    return this.#byId.delete(position.pollId) && this.#byKey.delete(keyOf(name, position.fromRevision));
   }
 }
 
-function pollsOf(history: History): Map<string, SharedPoll> {
-  if (!inFlight.has(history)) inFlight.set(history, new Map());
-  return inFlight.get(history)!;
+function keyOf(name: string, from: LogIndex): string {
+  return `${from} ${name}`;
 }

@@ -1,9 +1,10 @@
-import { OverloadedError } from '@raft/core';
+import { InvalidArgumentError, OverloadedError } from '@raft/core';
 import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { clusterRoutes, type Route, type RouteOptions, type Routes, ServiceContext } from '@raft/service/internal';
+import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
-import { checkKeyBytes, checkStartKey, defaultMaxWatches, resolveLimits } from '../limits.js';
+import { checkKeyBytes, checkStartKey, defaultMaxWatches, pollGroupBytes, resolveLimits } from '../limits.js';
 import type { StoreAnswer, KvSelection } from '../types.js';
 import { BodyTag } from '../wire/command.js';
 import { type Body, bodyBytes, changesBody, encodeBody } from '../wire/response.js';
@@ -13,7 +14,7 @@ import { LockWaits } from './lock-waits.js';
 import type { StoreNode } from './node.js';
 import type { KvServiceOptions } from './options.js';
 import { KvReads } from './reads.js';
-import { Watches } from './watches.js';
+import { type PollTag, Watches } from './watches.js';
 import { writeRoutes } from './writes.js';
 
 /** The cheapest query: it returns only the next revision. */
@@ -63,7 +64,7 @@ export function kvRoutes(
       const { next } = answer as StoreAnswer & { type: 'changes' };
       if (!context.history.has(from - 1)) throw new HistoryGoneError(from, next);
     }
-    const changes = await watches.next({ select, from, waitMs }, { timeoutMs, signal, call });
+    const changes = await watches.next({ select, from, waitMs, tag: tagOf(request) }, { timeoutMs, signal, call });
     // The watch may have waited for a minute, and its token may have been revoked since.
     context.access.check({ role: 'read' }, caller);
     const hasNews = from === 0 || changes.encoded !== undefined || changes.changes.length > 0;
@@ -123,6 +124,12 @@ function allowedWaitMs(waitMs: number, { call, mayWait }: RouteOptions): number 
 
 function tooManyWaiting(): OverloadedError {
   return new OverloadedError('too many watches and lock requests are waiting on this connection; try again later');
+}
+
+function tagOf({ pollGroup, pollId }: kvV1.WatchRequest): PollTag | undefined {
+  if (pollGroup.length === 0) return undefined;
+  if (pollGroup.length === pollGroupBytes) return { group: toBinary(pollGroup), id: pollId };
+  throw new InvalidArgumentError(`invalid poll_group: must be ${pollGroupBytes} bytes`);
 }
 
 function selectionOf({ key, prefix }: kvV1.WatchRequest.$Properties): KvSelection | undefined {

@@ -1,8 +1,7 @@
 import type { Call, LogIndex } from '@raft/core';
 import { nextIteration, ResponseThrottle } from '@raft/service/internal';
 import { changeOf } from '../state-machine/history.js';
-import type { KvChanges } from '../types.js';
-import { encodeChanges, joinChanges } from '../wire/response.js';
+import { encodeChanges, joinChanges, type PollResult } from '../wire/response.js';
 import type { PendingWatch } from './change-scan.js';
 
 /** Response bytes built per event-loop iteration, and the overhead charged per response and per change. */
@@ -16,7 +15,7 @@ const maxQueuedBytes = 64 * 1024 * 1024;
 /** Changes encoded per event-loop iteration. Only a large revision makes a response longer than this. */
 const changesPerSlice = 2000;
 
-export interface WatchResult extends KvChanges {
+export interface WatchResult extends PollResult {
   /** The whole Response, if it is large. In that case, `changes` is empty. */
   readonly encoded?: Uint8Array;
 }

@@ -17,20 +17,28 @@ import type { StoreNode } from './node.js';
 import { type RespondingWatch, WatchResponses, type WatchResult } from './watch-responses.js';
 import { WatchScans } from './watch-scans.js';
 
+/** Identifies a request among those of one client, so that they can share a progress response. */
+export interface PollTag {
+  readonly group: string;
+  readonly id: number;
+}
+
 export interface WatchRequest {
   readonly select: KvSelection | undefined;
   /** The first revision to return. With 0, the response has no changes and a `next` after every acknowledged write. */
   readonly from: LogIndex;
   /** Milliseconds to wait for a change before returning an empty response. */
   readonly waitMs: number;
+  readonly tag?: PollTag | undefined;
 }
 
 /** Maximum wait in milliseconds. Limits how long a watch can outlive its client. */
 const maxWaitMs = 60_000;
 
 /**
- * While only other keys change, waiting watches get an empty response this often, so that their clients can resume from
- * a recent revision if this node goes away. With many watches the interval grows, to about 1000 responses per second.
+ * While only other keys change, the progress of waiting watches is reported this often, so that their clients can
+ * resume from a recent revision if this node goes away. With many watches the interval grows, to about 1000 watches
+ * per second.
  */
 const minProgressMs = 500;
 const progressMsPerWatch = 1;
@@ -44,7 +52,8 @@ interface WatchOptions extends CallOptions {
 }
 
 interface WaitingWatch extends RespondingWatch {
-  /** The revision that the client asked for. It would resume from there after losing this node. */
+  readonly tag: PollTag | undefined;
+  /** The revision that the client asked for. It may resume from there after losing this node. */
   readonly requested: LogIndex;
   /** The time at which the watch ends if nothing has changed. */
   readonly until: number;
@@ -101,12 +110,13 @@ export class Watches {
    * Resolves with the next changes, or with none after `waitMs`. Rejects with {@link HistoryGoneError}, {@link
    * OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
    */
-  async next({ select, from, waitMs }: WatchRequest, { call, ...options }: WatchOptions): Promise<WatchResult> {
+  async next({ select, from, waitMs, tag }: WatchRequest, { call, ...options }: WatchOptions): Promise<WatchResult> {
     if (from === 0) {
       const answer = await this.#node.read({ type: 'changes', select, from }, { ...options, level: 'linearizable' });
       return answer as StoreAnswer & { type: 'changes' };
     }
-    this.#checkFollows();
+    const error = this.#notFollowing();
+    if (error !== undefined) throw error;
     if (this.#size - this.#scans.liveCount >= this.#maxWaiting) throw this.#overloaded();
     const until = this.#clock.now() + Math.min(waitMs, maxWaitMs, options.timeoutMs ?? maxWaitMs);
     const { signal } = options;
@@ -117,6 +127,7 @@ export class Watches {
         const watch: WaitingWatch = {
           select,
           from,
+          tag,
           requested: from,
           found: [],
           bytes: 0,
@@ -153,12 +164,12 @@ export class Watches {
     this.#ends.schedule(undefined, 1, () => abort.abort());
   }
 
-  /** Throws {@link NotLeaderError} if this node is not receiving changes, since its watches would wait forever. */
-  #checkFollows(): void {
+  /** Returns an error if this node is not receiving changes, since its watches would wait forever. */
+  #notFollowing(): Error | undefined {
     const { leaderId, removed } = this.#node.status();
-    if (leaderId === undefined || removed) throw noLeaderError(this.#node);
-    if (membershipControlOf(this.#node)?.isLeaderSilent === true)
-      throw new NotLeaderError(undefined, undefined, `this node has lost contact with its leader, node ${leaderId}`);
+    if (leaderId === undefined || removed) return noLeaderError(this.#node);
+    if (membershipControlOf(this.#node)?.isLeaderSilent !== true) return undefined;
+    return new NotLeaderError(undefined, undefined, `this node has lost contact with its leader, node ${leaderId}`);
   }
 
   #overloaded(): OverloadedError {
@@ -177,8 +188,28 @@ export class Watches {
     const at = this.#clock.now() + Math.max(minProgressMs, this.#size * progressMsPerWatch);
     this.#progressTimer = this.#clock.setTimer(at, () => {
       this.#progressTimer = undefined;
-      for (const watch of this.#scans.live) if (watch.requested < this.#scans.liveNext) this.#expire(watch);
+      this.#reportProgress();
     });
+  }
+
+  /**
+   * Ends the oldest watch of each group with a response that lists the others. That response is lost if the client has
+   * just canceled its request, so the others are listed again each time until they end.
+   */
+  #reportProgress(): void {
+    const { live, liveNext } = this.#scans;
+    const isFollowing = this.#notFollowing() === undefined;
+    const groups = new Map<string, { readonly oldest: WaitingWatch; readonly others: number[] }>();
+    for (const watch of live) {
+      if (watch.requested >= liveNext) continue;
+      const { tag, found, from } = watch;
+      // A group's response can only stand for watches that would get the same one.
+      if (tag === undefined || !isFollowing || found.length > 0 || from > liveNext) this.#expire(watch);
+      else if (groups.has(tag.group)) groups.get(tag.group)!.others.push(tag.id);
+      else groups.set(tag.group, { oldest: watch, others: [] });
+    }
+    for (const { oldest, others } of groups.values()) this.#expire(oldest, others);
+    if (groups.size > 0) this.#scheduleProgress();
   }
 
   #cancelProgress(): void {
@@ -191,19 +222,16 @@ export class Watches {
     throw new HistoryGoneError(from, oldest);
   }
 
-  #expire(watch: WaitingWatch): void {
+  #expire(watch: WaitingWatch, idlePollIds?: number[]): void {
     // Capture the position now: the scan continues without this watch while the response is queued.
     const next = Math.max(watch.from, watch.timer ? this.#scans.liveNext : 0);
     this.#end(watch, () => {
       // A scan paused between batches may already have passed changes that it found for this watch. Deliver them.
       const last = watch.found.at(-1);
       if (last !== undefined) return this.#respond(watch, last.revision + 1);
-      try {
-        this.#checkFollows();
-        watch.resolve({ changes: [], next });
-      } catch (error) {
-        watch.reject(error);
-      }
+      const error = this.#notFollowing();
+      if (error === undefined) watch.resolve({ changes: [], next, idlePollIds });
+      else watch.reject(error);
     });
   }
 

@@ -48,8 +48,13 @@ export type KeyValueResponse =
   | AppliedResult
   | Extract<StoreAnswer, { type: 'get' | 'getMany' | 'listLeases' | 'listLocks' }>
   | ({ readonly type: 'list'; readonly remainingMs?: number } & KvPage)
-  | ({ readonly type: 'watch' } & KvChanges)
+  | ({ readonly type: 'watch' } & PollResult)
   | { readonly type: 'waitForLock'; readonly holdsLock: boolean };
+
+export interface PollResult extends KvChanges {
+  /** The other polls of the group that have no changes before `next`. */
+  readonly idlePollIds?: number[] | undefined;
+}
 
 /** Everything about a key except its value. */
 export type KeyMetadata = Omit<KvValue, 'value'>;
@@ -135,8 +140,8 @@ export function encodedValueBody(value: Uint8Array, metadata: KeyMetadata): Body
   return { encoded: encodeFound(true, value, metadata) };
 }
 
-export function changesBody({ changes, next }: KvChanges): Body {
-  return { watch: { changes: changes.map(changeBody), nextRevision: next } };
+export function changesBody({ changes, next, idlePollIds = [] }: PollResult): Body {
+  return { watch: { changes: changes.map(changeBody), nextRevision: next, idlePollIds } };
 }
 
 /** Encodes some of the changes of a watch response, for {@link joinChanges}. */
@@ -425,8 +430,12 @@ function pageFrom({ items, more, revision }: kvV1.ListResponse.$Properties): KvP
   return { items: (items ?? []).map(itemFrom), more: more ?? false, revision: revision ?? 0 };
 }
 
-function changesFrom({ changes, nextRevision }: kvV1.WatchResponse.$Properties): KvChanges {
-  return { changes: (changes ?? []).map(changeFrom), next: nextRevision ?? 0 };
+function changesFrom({ changes, nextRevision, idlePollIds }: kvV1.WatchResponse.$Properties): PollResult {
+  return {
+    changes: (changes ?? []).map(changeFrom),
+    next: nextRevision ?? 0,
+    ...(idlePollIds?.length ? { idlePollIds } : {}),
+  };
 }
 
 function changeFrom(properties: kvV1.Change.$Properties): KvChange {

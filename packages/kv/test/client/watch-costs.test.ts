@@ -139,3 +139,69 @@ describe('watches of one selection', () => {
     client.close();
   });
 });
+
+describe('idle watches of different keys', () => {
+  async function setUp() {
+    const cluster = await virtualCluster(undefined, undefined, 16);
+    const watcher = cluster.connect();
+    const writer = cluster.connect().client;
+    const keys = Array.from({ length: 30 }, (_, at) => `k${at}`);
+    const watches = keys.map((key) => watcher.client.watch({ key }, { timeoutMs: 40_000 }));
+    const changes = watches.map((watch) => watch[Symbol.asyncIterator]().next());
+    for (const change of changes) follow(change);
+    await cluster.advance(100);
+    /** Overflows the history. A server cannot skip a gap that has deletions. */
+    async function churn(): Promise<number> {
+      for (let round = 0; round < 20; round++) {
+        await cluster.run(Promise.all([writer.set('other', ''), writer.delete('other')]));
+        await cluster.advance(100);
+      }
+      const { revision } = await cluster.run(writer.set('other', ''));
+      await cluster.advance(510);
+      return revision;
+    }
+    return { cluster, watcher, writer, keys, watches, changes, churn };
+  }
+
+  it('advance together with one request', async () => {
+    const { watcher, watches, churn } = await setUp();
+    watcher.sent.length = 0;
+    const revision = await churn();
+    expect(new Set(watches.map(({ next }) => next))).toEqual(new Set([revision + 1]));
+    expect(watcher.sent.filter(({ watch }) => watch).length).toBeLessThanOrEqual(6);
+  });
+
+  it('survive a failover after their first revision has left the history', async () => {
+    const { cluster, writer, keys, changes, churn } = await setUp();
+    await churn();
+    cluster.network.cut('client-0', '1');
+    cluster.network.cut('1', 'client-0');
+    const missed = await cluster.run(writer.set(keys.at(-1)!, ''));
+    expect((await cluster.run(changes.at(-1)!)).value.revision).toBe(missed.revision);
+    await cluster.advance(5000);
+    for (const [at, key] of keys.slice(0, -1).entries()) {
+      const { revision } = await cluster.run(writer.set(key, ''));
+      expect((await cluster.run(changes[at]!)).value.revision).toBe(revision);
+    }
+  });
+
+  it('resume from the reported revision only if it was reported for them, and merge when they meet', async () => {
+    const { clock, servers, client } = world();
+    for (const address of 'ab') servers.on(address, silent);
+    for (const key of ['oldest', 'unlisted', 'idle']) follow(open(client, key).next());
+    follow(open(client, 'idle', { from: 2 }).next());
+    await clock.advance(1);
+    const idlePollIds = servers.asked.slice(2).map(({ request }) => request.watch!.pollId!);
+    servers.asked[0]!.answer({ watch: { nextRevision: 9, idlePollIds } });
+    await clock.advance(1);
+    servers.channels[0]!.close();
+    await clock.advance(1);
+    const resent = servers.asked.filter(({ address }) => address === 'b').map(({ request }) => request.watch!);
+    expect(resent.map(({ key, fromRevision }) => `${Buffer.from(key!).toString()} ${fromRevision}`)).toEqual([
+      'unlisted 1',
+      'idle 9',
+      'oldest 9',
+    ]);
+    client.close();
+  });
+});

@@ -44,6 +44,7 @@ const members = { 1: '1', 2: '2', 3: '3' };
 export async function virtualCluster(
   time: VirtualClock = virtualClock(),
   commandVersion = commandVersions.latest,
+  maxHistoryChanges?: number,
 ): Promise<VirtualCluster> {
   const clock: Clock = {
     now: () => time.now(),
@@ -74,7 +75,7 @@ export async function virtualCluster(
             random: seededRandom(++starts),
             storage: memoryStorage(),
             transport: network.transport({ nodeId: id, address: id }),
-            stateMachine: new KvStateMachine(),
+            stateMachine: new KvStateMachine({ maxHistoryChanges }),
             commandVersions: { ...commandVersions, latest: commandVersion },
             service: kvService,
             bootstrap: members,
