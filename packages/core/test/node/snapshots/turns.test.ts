@@ -5,12 +5,12 @@ import { leaderOf, start } from '../support/groups.js';
 import { watch } from '../support/outcome.js';
 import { recorder } from '../support/recorder.js';
 
-/** Makes a snapshot due in five groups of member 1. Each snapshot runs until the test finishes it. */
-async function allDue() {
+/** Makes a snapshot due in each group of member 1. Each snapshot runs until the test finishes it. */
+async function allDue(groups = 5) {
   const started: number[] = [];
   const finishers = new Map<number, () => void>();
-  const storages = Array.from({ length: 5 }, () => memoryStorage());
-  const { clock, nodes } = await start(5, (id, group) => {
+  const storages = Array.from({ length: groups }, () => memoryStorage());
+  const { clock, nodes } = await start(groups, (id, group) => {
     if (id !== '1') return {};
     async function* snapshot() {
       started.push(group);
@@ -45,20 +45,18 @@ describe('the groups of a member', () => {
 
   test('wait for a hung snapshot only once', async () => {
     const { clock, finish, started } = await allDue();
-    await clock.advance(1000);
+    await clock.advance(5000);
     expect(started).toEqual([0, 1]);
     await finish(1);
     expect(started).toEqual([0, 1, 2]);
   });
 
-  test('wait longer for each slow snapshot that is running', async () => {
-    const { clock, started } = await allDue();
-    const running = [];
-    for (let second = 0; second < 10; second++) {
-      await clock.advance(1000);
-      running.push(started.length);
-    }
-    expect(running).toEqual([2, 2, 3, 3, 3, 4, 4, 4, 4, 5]);
+  test('start evenly spaced and within a minute, however many snapshots hang', async () => {
+    const { clock, started } = await allDue(30);
+    await clock.advance(30_000);
+    expect(started).toHaveLength(14);
+    await clock.advance(30_000);
+    expect(started).toHaveLength(30);
   });
 
   test('start a requested snapshot immediately, and do not repeat it in turn', async () => {

@@ -1,7 +1,8 @@
 import type { Clock, Timer } from '../../../clock.js';
 
-/** How long a turn can last for each snapshot that is running, in milliseconds. */
-const TURN_MS = 1000;
+/** How long one snapshot can hold up the queue, and how long a group can wait in it, in milliseconds. */
+const MAX_TURN_MS = 5000;
+const MAX_WAIT_MS = 60_000;
 
 /** Starts a group's snapshot, and identifies the group. Returns false if the snapshot is no longer due. */
 export type StartSnapshot = () => boolean;
@@ -11,12 +12,12 @@ export type StartSnapshot = () => boolean;
  * together, and every write would otherwise wait behind a chunk from each of them.
  *
  * A snapshot that outlasts its turn keeps running, but the next one starts, so a hung state machine cannot stop the
- * compaction of other logs. Each such snapshot lengthens the later turns, so that large snapshots do not pile up.
+ * compaction of other logs.
  */
 export class SnapshotTurns {
   readonly #clock: Clock;
-  readonly #waiting = new Set<StartSnapshot>();
-  readonly #running = new Set<StartSnapshot>();
+  /** The deadline of each waiting group, in order of arrival. */
+  readonly #waiting = new Map<StartSnapshot, number>();
   #turn: { readonly group: StartSnapshot; readonly timer: Timer } | undefined;
 
   constructor(clock: Clock) {
@@ -25,28 +26,34 @@ export class SnapshotTurns {
 
   /** A group that is already waiting keeps its position. */
   request(group: StartSnapshot): void {
-    this.#waiting.add(group);
+    if (!this.#waiting.has(group)) this.#waiting.set(group, this.#clock.now() + MAX_WAIT_MS);
     if (this.#turn === undefined) this.#startNext();
   }
 
   /** Call this when a group's snapshot has ended, or the group stops. */
   leave(group: StartSnapshot): void {
     this.#waiting.delete(group);
-    this.#running.delete(group);
     if (this.#turn?.group === group) this.#startNext();
   }
 
   #startNext(): void {
     this.#turn?.timer.cancel();
     this.#turn = undefined;
-    for (const group of this.#waiting) {
+    for (const group of this.#waiting.keys()) {
       this.#waiting.delete(group);
       if (!group()) continue;
-      this.#running.add(group);
-      const endsAt = this.#clock.now() + TURN_MS * this.#running.size;
-      this.#turn = { group, timer: this.#clock.setTimer(endsAt, () => this.#startNext()) };
+      this.#turn = { group, timer: this.#clock.setTimer(this.#endOfTurn(), () => this.#startNext()) };
       return;
     }
+  }
+
+  /** Shortens the turns of a long queue evenly. Otherwise, its groups would all start together at their deadline. */
+  #endOfTurn(): number {
+    const now = this.#clock.now();
+    let turnMs = MAX_TURN_MS;
+    let position = 0;
+    for (const deadline of this.#waiting.values()) turnMs = Math.min(turnMs, (deadline - now) / ++position);
+    return now + Math.max(0, turnMs);
   }
 }
 
