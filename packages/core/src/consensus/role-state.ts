@@ -51,7 +51,7 @@ export interface LeaderState {
   idleSince: number;
   /** Calls are rare, so a round announces quiescence as soon as the current ones are done. */
   isRoundDeferred: boolean;
-  /** When the latest call arrived, and the moving average of the time between calls, in heartbeat intervals. */
+  /** When the latest call arrived, and the average time between calls relative to the limit of steady use. */
   calledAt: number;
   callGap: number;
 
@@ -118,7 +118,7 @@ export function newLeaderState(emptyEntryIndex: LogIndex, now: number): LeaderSt
     resumedRound: 1,
     isRoundDeferred: false,
     calledAt: now,
-    callGap: 0,
+    callGap: 1,
     idleSince: Number.POSITIVE_INFINITY,
     mustRecord: false,
     newClusterUuid: '',

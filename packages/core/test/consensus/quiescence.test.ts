@@ -216,7 +216,7 @@ describe('a write to a quiescent group', () => {
     expect(cluster.raft('1').commitIndex).toBe(index + 1);
   });
 
-  it('keeps the group awake once writes are less than a heartbeat interval apart on average', () => {
+  it('keeps the group awake once writes are at most two heartbeat intervals apart on average', () => {
     const cluster = quiescent();
     const quiesces = (): boolean => {
       cluster.propose('1');

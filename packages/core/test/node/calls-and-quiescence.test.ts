@@ -58,8 +58,8 @@ describe('a group with occasional calls', () => {
 
   test('returns to 8 messages per write after a burst', async () => {
     const { run } = await group();
-    await run('write', 'leader', [...repeated(10), 400]);
-    expect(await run('write', 'leader', repeated(150))).toBe(8);
+    await run('write', 'leader', [...repeated(10), ...repeated(250)]);
+    expect(await run('write', 'leader', repeated(250))).toBe(8);
   });
 
   test('never announces quiescence while its leader runs a job', async () => {
@@ -83,7 +83,8 @@ describe('a group in steady use', () => {
     ['write', 'leader', [80]],
     ['write', 'follower', [80]],
     ['write', 'leader', [20, 20, 190]],
-    ['read', 'leader', [250]],
+    ['write', 'follower', [30, 30, 400, 100]],
+    ['read', 'leader', [320]],
     ['read', 'follower', [250]],
     ['lease read', 'leader', [250]],
   ] as const)(

@@ -13,15 +13,11 @@ import { idleIntervalMs } from './idle-heartbeats.js';
 
 /** The number of idle heartbeat intervals after which a leader announces quiescence. */
 const IDLE_HEARTBEATS = 2;
-/** Average times between calls, in heartbeat intervals. */
-const CALL_GAP = {
-  /** Up to this gap, a group is in steady use: the next call arrives before an idle leader would announce quiescence. */
-  steady: IDLE_HEARTBEATS + 1,
-  /** Writes begin steady use only at this gap. At a longer one, a round per write is cheaper than a round per interval. */
-  frequent: 1,
-  /** Caps each gap, so that a few calls outweigh any idle period. */
-  longest: 8,
-};
+/**
+ * The longest average time between calls that counts as steady use, in idle heartbeat intervals. The limit for reads is
+ * higher because they gain more from an awake group: its lease stays valid, and a read needs no second round.
+ */
+const STEADY_GAP = { write: 2, read: 4 };
 /** The number of election timeouts without a response after which a member is considered unreachable. */
 const SILENT_TIMEOUTS = 4;
 
@@ -53,14 +49,14 @@ export function wakeForCall(state: RaftState, call: 'read' | 'write'): void {
   if (leader === undefined || !options.quiesce) return wakeGroup(state);
   // The calls of one step share their messages, so they count as one.
   if (now > leader.calledAt) {
-    const gap = Math.min((now - leader.calledAt) / idleIntervalMs(state), CALL_GAP.longest);
-    leader.callGap = (leader.callGap + gap) / 2;
+    const gap = (now - leader.calledAt) / (STEADY_GAP[call] * idleIntervalMs(state));
+    // Cap the moving average, so that a few calls outweigh any idle period.
+    leader.callGap = Math.min(2, 0.75 * leader.callGap + 0.25 * gap);
     leader.calledAt = now;
   }
   const wasQuiescent = isQuiescent(state);
-  const staysAwake = !leader.isRoundDeferred && leader.announcedRound === undefined;
   wakeGroup(state);
-  leader.isRoundDeferred = leader.callGap > (staysAwake || call === 'read' ? CALL_GAP.steady : CALL_GAP.frequent);
+  leader.isRoundDeferred = leader.callGap > 1;
   // The call's own messages wake the followers.
   if (wasQuiescent && leader.isRoundDeferred) leader.heartbeatAt = now + options.heartbeatIntervalMs;
 }
