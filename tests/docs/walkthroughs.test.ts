@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parseSync } from 'oxc-parser';
 import { expect, it } from 'vitest';
-import { read } from '../repo/files.js';
+import { read, repositoryFiles } from '../repo/files.js';
 import { visit, type SyntaxNode } from '../repo/sources.js';
 
 /** The names that a file declares. A member of a class or an interface is listed as `Owner.member`. */
@@ -21,14 +21,18 @@ function declaredIn(path: string): string[] {
   return names;
 }
 
-it.each(['docs/internals/write-path.md', 'docs/internals/adding-an-operation.md'])(
+const core = 'packages/core/src/consensus';
+
+it.each([`${core}/README.md`, 'docs/internals/write-path.md', 'docs/internals/adding-an-operation.md'])(
   '%s names code that exists in the linked file',
   (page) => {
     const text = read(page).replaceAll(/\s+/g, ' ');
     // Matches: `a`, `b` and `c` in [label](path)
     const mentions = [...text.matchAll(/((?:`[\w.#]+`(?:, | and )?)+) in \[([^\]]+)\]\(([^)]+)\)/g)];
     // A link in any other form would escape the check.
-    expect(mentions.map(([, , , link]) => link)).toEqual(text.match(/(?<=\]\()[^)]+(\/src\/[^)]+\.ts|\.proto)(?=\))/g));
+    expect(mentions.map(([, , , link]) => link)).toEqual(
+      text.match(/(?<=\]\()([^)]+\/src\/[^)]+\.ts|[\w-]+\.ts|[^)]+\.proto)(?=\))/g),
+    );
     const problems = mentions.flatMap(([, list = '', label = '', link = '']) => {
       const path = posix.join(posix.dirname(page), link);
       if (label.startsWith('`') && !`/${path}`.endsWith(`/${label.slice(1, -1)}`)) return [`${label} links to ${path}`];
@@ -39,3 +43,9 @@ it.each(['docs/internals/write-path.md', 'docs/internals/adding-an-operation.md'
     expect(problems).toEqual([]);
   },
 );
+
+it("the core's README lists every extension", () => {
+  const files = repositoryFiles().filter((path) => path.startsWith(`${core}/extensions/`));
+  const listed = read(`${core}/README.md`).match(/(?<=^\| `)[\w-]+\.ts/gm) ?? [];
+  expect(listed.toSorted()).toEqual(files.map((path) => posix.basename(path)).toSorted());
+});

@@ -191,7 +191,7 @@ export const bugs = {
   },
   'a campaign does not wake quiescent followers': {
     violates: 'recovery',
-    file: 'raft.ts',
+    file: 'receive.ts',
     replace: 'wakeForMessage(state, message);',
     with: "if (message.type !== 'requestVote') wakeForMessage(state, message);",
   },

@@ -23,7 +23,7 @@ import type { Candidate, Follower, Leader, RaftState } from './state.js';
 
 /**
  * Rules for all servers (figure 2): if an RPC contains a term T > currentTerm, set currentTerm = T and convert to
- * follower. `receive` (`raft.ts`) calls this for every message with a higher term, except vote responses during
+ * follower. `receiveMessage` calls this for every message with a higher term, except vote responses during
  * bootstrap, which `extensions/founding.ts` handles. Returns true if the message needs no further handling.
  */
 export function followLaterTerm(state: RaftState, message: Message): boolean {

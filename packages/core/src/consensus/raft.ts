@@ -4,70 +4,35 @@ import type { Entry, LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { assert } from './assert.js';
 import { snapshotTaken } from './compaction.js';
 import type { ChangeRejection, Effects, LoadRequest, ProposalRejection } from './effects.js';
-import {
-  followLaterTerm,
-  ownVoteDurable,
-  receiveRequestVote,
-  receiveRequestVoteResponse,
-  requestVotes,
-  stepDown,
-} from './election.js';
+import { ownVoteDurable, requestVotes, stepDown } from './election.js';
 import { recordApplyWait } from './extensions/apply-health.js';
-import { commitLog, expectCluster, isFromOtherCluster } from './extensions/cluster-uuid.js';
+import { commitLog, expectCluster } from './extensions/cluster-uuid.js';
 import { awaitsCommandNames, isReportDue } from './extensions/command-names.js';
-import { recordInitialVersions, requestCommandVersion } from './extensions/command-version.js';
+import { requestCommandVersion } from './extensions/command-version.js';
 import { diskIsFull, writeCompleted } from './extensions/disk-health.js';
-import { forward, receivePropose } from './extensions/forwarding.js';
-import {
-  campaignInOrder,
-  detectCluster,
-  finishFounding,
-  pollMember,
-  receiveWhileFounding,
-  startFounding,
-} from './extensions/founding.js';
+import { forward } from './extensions/forwarding.js';
+import { campaignInOrder, finishFounding, pollMember, startFounding } from './extensions/founding.js';
 import { announcesRestart, forgetStatedTimeout } from './extensions/idle-heartbeats.js';
 import { isHandingOver, jobLeaseMs, recordJobs } from './extensions/leader-jobs.js';
 import { appendTime } from './extensions/log-time.js';
 import { isResponsePassive, isWritePassive } from './extensions/passive-events.js';
-import {
-  memberConnected,
-  memberDisconnected,
-  memberReturned,
-  probeSoon,
-  wakeForCall,
-  wakeGroup,
-} from './extensions/quiescence.js';
+import { memberConnected, memberDisconnected, probeSoon, wakeForCall, wakeGroup } from './extensions/quiescence.js';
 import { campaignIfSoleVoter } from './extensions/sole-voter.js';
 import type { JobActivity } from './extensions/state.js';
-import { recordVerification, verifyOwnStore } from './extensions/unverified-stores.js';
+import { verifyOwnStore } from './extensions/unverified-stores.js';
 import { appendSwitch } from './extensions/version-switch.js';
 import type { SwitchKind } from './extensions/version-switch.js';
-import {
-  finalHeartbeats,
-  isEarlyPoll,
-  isLateProbeResponse,
-  queryLeaderSoon,
-  receiveEarlyPoll,
-  wakeForMessage,
-} from './extensions/wake-up.js';
+import { finalHeartbeats, queryLeaderSoon } from './extensions/wake-up.js';
 import { flush } from './flush.js';
 import { appendEntry, validateProposal } from './leader.js';
 import { changeMembership, previewMembership } from './membership.js';
 import type { Change, ChangeOutcome, ChangePreview } from './membership.js';
 import type { InitialState, RaftOptions, RaftSettings, ReadLevel } from './options.js';
-import { read, receiveReadIndex, receiveReadIndexResponse } from './read-index.js';
-import {
-  advanceCommitIndex,
-  entriesLoaded,
-  receiveAppendEntries,
-  receiveAppendEntriesResponse,
-  releaseApplied,
-} from './replication.js';
+import { read } from './read-index.js';
+import { receiveMessage } from './receive.js';
+import { advanceCommitIndex, entriesLoaded, releaseApplied } from './replication.js';
 import {
   chunkReceived,
-  receiveInstallSnapshot,
-  receiveInstallSnapshotResponse,
   snapshotChunk,
   snapshotDamaged,
   snapshotFailed,
@@ -78,7 +43,7 @@ import type { SnapshotChunk, SnapshotFailure, WrittenChunk } from './snapshot.js
 import { RaftState } from './state.js';
 import { RaftStatus } from './status.js';
 import { startStep, tick } from './tick.js';
-import { receiveTimeoutNow, transferAway, transferIfReady, transferLeadership } from './transfer.js';
+import { transferAway, transferIfReady, transferLeadership } from './transfer.js';
 
 /**
  * One server of a Raft group, implemented as a pure state machine: it performs no I/O and gets time and randomness from
@@ -137,23 +102,7 @@ export class Raft extends RaftStatus {
   }
 
   receive(message: Message, now: number): void {
-    const state = this.#at(now);
-    if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return;
-    if (message.type === 'requestVote' && isEarlyPoll(state, message)) return receiveEarlyPoll(state, message);
-    if (isLateProbeResponse(state, message)) return;
-    memberReturned(state, message.from);
-    if (state.founding !== undefined) detectCluster(state.founding, message);
-    if (message.type === 'requestVoteResponse') {
-      // The request may be from before this node lost its disk.
-      if ((message.candidateStoreId ?? state.options.storeId) !== state.options.storeId) return;
-      recordVerification(state, message);
-      state.absentFounders.delete(message.from);
-    }
-    if (message.type === 'requestVote' || message.type === 'requestVoteResponse') recordInitialVersions(state, message);
-    if (state.founding !== undefined && receiveWhileFounding(state, state.founding, message)) return;
-    if (message.term > state.currentTerm && followLaterTerm(state, message)) return;
-    dispatch(state, message);
-    wakeForMessage(state, message);
+    receiveMessage(this.#at(now), message);
   }
 
   tick(now: number): void {
@@ -547,32 +496,5 @@ export class Raft extends RaftStatus {
     const state = this.#at(now);
     wakeGroup(state);
     return state;
-  }
-}
-
-function dispatch(state: RaftState, message: Message): void {
-  switch (message.type) {
-    case 'requestVote':
-      return receiveRequestVote(state, message);
-    case 'requestVoteResponse':
-      return receiveRequestVoteResponse(state, message);
-    case 'appendEntries':
-      return receiveAppendEntries(state, message);
-    case 'appendEntriesResponse':
-      return receiveAppendEntriesResponse(state, message);
-    case 'installSnapshot':
-      return receiveInstallSnapshot(state, message);
-    case 'installSnapshotResponse':
-      return receiveInstallSnapshotResponse(state, message);
-    case 'timeoutNow':
-      return receiveTimeoutNow(state, message);
-    case 'readIndex':
-      return receiveReadIndex(state, message);
-    case 'readIndexResponse':
-      return receiveReadIndexResponse(state, message);
-    case 'propose':
-      return receivePropose(state, message);
-    case 'proposeResponse':
-      (state.rareEffects.forwarded ??= []).push(message);
   }
 }
