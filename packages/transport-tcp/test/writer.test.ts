@@ -14,7 +14,13 @@ test('consecutive small envelopes share a buffer, and all envelopes keep their o
   const queue = [...envelopes];
   const take = () => queue.shift();
   const connection = new Connection(socket, 1e6, { frame() {}, closed() {} });
-  envelopeWriter(connection, { bytes: 1, take, next: take, takeChunk: () => undefined }).flush();
+  envelopeWriter(connection, {
+    bytes: 1,
+    take,
+    next: take,
+    takeChunk: () => undefined,
+    takePiece: () => undefined,
+  }).flush();
   const buffers = write.mock.calls.map(([bytes]) => bytes as Uint8Array);
   expect(Buffer.concat(buffers)).toEqual(Buffer.concat(envelopes.map((one) => frame(FrameKind.envelope, one))));
   // The large envelope has a separate header.

@@ -6,7 +6,7 @@ import { watch } from './support/outcome.js';
 const calls = {
   write: (node: TestNode) => node.propose('a'),
   read: (node: TestNode) => node.read('all'),
-  'lease read': (node: TestNode) => node.read('all', { consistency: 'lease' }),
+  'lease read': (node: TestNode) => node.read('all', { level: 'lease' }),
 };
 
 /** A quiescent group with the default timeouts. */
@@ -66,7 +66,7 @@ describe('a group with occasional calls', () => {
     const { clock, members, run, transports } = await group();
     const leader = leaderOf(members);
     const stopJob = leader.whileLeader(
-      ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve())),
+      ({ signal }) => new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve())),
     );
     await clock.advance(1000);
     const send = vi.spyOn(transports.get(leader.id)!, 'send');
