@@ -33,6 +33,8 @@ const unknown: LabelRecord = { label: unlabeled, isReplicated: false, owner: '' 
 /**
  * The owner and age of each lease, for operators. No result of a command depends on them.
  *
+ * A restarted replica may not know a lease's owner or age, so a command that used either would make replicas diverge.
+ *
  * Ages use no wall clock. Each source gives a lower bound, and the highest is used: the time since this replica applied
  * the grant, which is too low after a replay; the age that the client reported in a renewal; and the ticks since then.
  */

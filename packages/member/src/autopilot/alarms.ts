@@ -30,6 +30,10 @@ export class Alarms {
     return this.#otherClusters.size;
   }
 
+  /**
+   * Reports an instance of another cluster. The logs of unrelated clusters cannot be merged, so an operator has to
+   * choose which cluster to keep.
+   */
   otherCluster(self: Report, other: Report): void {
     const { clock, control, log, timing } = this.#context;
     const { id, address, clusterUuid } = other;

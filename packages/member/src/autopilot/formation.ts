@@ -70,6 +70,7 @@ export function viewOf(observation: Observation, bootstrapExpect: number, hasScr
   const silent = missing.filter((address) => !isIgnored(address));
   const isRemembered = self.hasDirectory && silent.some((address) => !addresses.includes(address));
   const advice = isRemembered ? '; if that cluster was deleted, restart this instance' : '';
+  // A silent instance may belong to a cluster, so continuing without it could create a second cluster.
   if (silent.length > 0) return { obstacle: `a response from ${silent.join(', ')}, which may have a cluster${advice}` };
   // A survivor that is stopping can still pass its data on.
   const stopping = found.find(({ state, hasLog }) => state !== 'running' && (state === 'stopped' || !hasLog));

@@ -6,6 +6,9 @@ import type { Report } from './report.js';
 // Healing is a formation (`formation.ts`) whose founders include survivors: instances that have a log but no leader. The
 // most up-to-date survivor proposes it and is the only voter. It carries its state over to a cluster with a new UUID, and
 // the other founders join that cluster as learners. A survivor ignores its old cluster from the moment that it confirms.
+//
+// The other survivors keep their logs until the proposer's snapshot replaces them, so they can heal again if the
+// proposer crashes first.
 
 /** The survivor whose log an election would prefer, in the cluster that got furthest. Ties go to the first one. */
 export function bestSurvivor(instances: readonly Report[]): Report | undefined {

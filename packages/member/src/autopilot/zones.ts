@@ -1,4 +1,6 @@
 // How members are distributed across zones. A member without a zone shares it with no other member.
+//
+// Zones travel in the instances' reports and are not stored, so after a restart a node has to learn them again.
 
 interface Zoned {
   /** Empty if the member has no zone, or if it is unknown. */

@@ -8,6 +8,8 @@ import { logsTime } from './command-version.js';
 // therefore writes its wall clock into the log before the commands that it applies to. The host passes that clock in with
 // each step, so the core stays pure.
 //
+// The time is not a command, so neither a client nor a wrapper of the state machine can drop or forge it.
+//
 // "Time entries, format 1": an empty entry whose data is the milliseconds since 1970, as a big-endian float64. Every
 // release stores and replicates such an entry, and skips it when applying.
 

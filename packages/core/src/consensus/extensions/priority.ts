@@ -15,7 +15,10 @@ export function leavesCampaignToOthers({ apply, attempts, options }: RaftState):
   return (options.priority === 0 || apply.isStalled) && attempts.leaderQueries < LEADER_QUERIES;
 }
 
-/** The priority that this node reports to its leader; 0 while it could not take over. */
+/**
+ * The priority that this node reports to its leader; 0 while it could not take over. A slow node uses priority 0
+ * instead of a dedicated flag, because leaders of every release understand priorities.
+ */
 export function reportedPriority(state: RaftState, canCampaign: boolean): number {
   const isSlow = isDiskSlow(state) || state.disk.lag.declinesToLead(state.now) || isApplySlow(state);
   return canCampaign && !isSlow ? state.options.priority : 0;

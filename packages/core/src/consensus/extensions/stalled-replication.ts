@@ -8,6 +8,9 @@ import type { Leader } from '../state.js';
 //
 // A large entry on a slow link also goes unacknowledged for long. The leader therefore allows for the bytes in flight,
 // unless the follower's rejections show that they get lost.
+//
+// The leader only reports the stall. It does not transfer leadership, because it cannot tell whether entries from
+// another voter would reach a quorum.
 
 /** The number of election timeouts without progress after which replication counts as stalled. */
 const STALL_TIMEOUTS = 10;

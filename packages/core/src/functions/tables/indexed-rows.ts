@@ -8,7 +8,11 @@ import type { Range } from './range.js';
 import { nameOf } from './rows.js';
 import type { IndexSchema, Schema, TableSchema } from './schema.js';
 
-/** A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). */
+/**
+ * A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). The rows of
+ * all tables share this sorted key space. A stored row is never modified: a command works on a copy, which replaces the
+ * row once nothing can fail.
+ */
 export type Rows = ObjectTable<object | undefined>;
 
 /** Maps positions to ids. */

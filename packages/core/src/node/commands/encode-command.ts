@@ -12,6 +12,8 @@ const placeholder = new Uint8Array(0);
 /**
  * Encodes commands for the log. An invalid command does not fail the others, because a batch may combine the commands
  * of unrelated callers. If it is the only command, its error is thrown.
+ *
+ * The codec encodes each command once. The same bytes go to the log and to every follower.
  */
 export function encodeCommands<Command>(
   commands: readonly Command[],

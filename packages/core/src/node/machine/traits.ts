@@ -9,7 +9,10 @@ import type { IndexWaits } from '../commands/index-waits.js';
 import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
 
-/** What this project's own state machines offer a node beyond the `StateMachine` interface. */
+/**
+ * What this project's own state machines offer a node beyond the `StateMachine` interface. A node reads the traits
+ * once, when it is created, so a trait that changes over time must be a function or a mutable object.
+ */
 export interface MachineTraits {
   /** The same object for all state machines that share a state, so that no second node replays the log onto it. */
   readonly identity: object;

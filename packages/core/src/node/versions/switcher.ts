@@ -140,6 +140,12 @@ export class Switcher {
       .then(() => (this.starting = undefined));
   }
 
+  /**
+   * Advances the leader toward a switch. First, all members rehearse the migration at one marker entry, and the leader
+   * compares their results. The leader then holds back commands, applies its log, and rehearses the objects that have
+   * changed since its last rehearsal. If that is expected to exceed `MAX_WAIT_MS`, as for a large single state, it
+   * rehearses while commands continue, unless it is the only member.
+   */
   #prepare(preparation: Preparation, now: number): void {
     const { appliedIndex, raft, versions } = this.#host;
     this.#isPostponed = true;

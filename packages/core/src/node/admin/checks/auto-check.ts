@@ -24,6 +24,8 @@ export interface AutoCheckHost extends Pick<ChecksHost, 'options' | 'raft' | 'me
  * wants a check. The leader runs that check, and a follower requests it. Loading a state at startup counts as a change.
  *
  * The interval equals the time since this node's first change, so it doubles with each check and a restart resets it.
+ *
+ * Because a restarted member requests its own check, the leader does not need to detect restarts.
  */
 export class AutoCheck {
   readonly #host: AutoCheckHost;
