@@ -28,7 +28,7 @@ it('names the members that differ or were not checked, and exits with 1', async 
       '3   unreachable  it does not respond',
       '4   agrees       aaaaaaaaaaaaaaaa',
       'state differs at index 42 on node 2; could not check node 3',
-      'fix the cause, then run "raft-client check --repair"; see docs/library/changing-state-machines.md\n',
+      'fix the cause, then run "raft-client check --repair"; see docs/operations/checking-replicas.md\n',
     ].join('\n'),
   });
 });

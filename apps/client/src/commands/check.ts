@@ -41,7 +41,7 @@ function conclusionOf(checked: CheckResult): string[] {
     lines.push(repaired.length === 0 ? 'no member was repaired' : `${nodes(repaired)} loaded the leader's state`);
   lines.push(summaryOf(checked));
   if (members.some(({ status }) => status === 'differs'))
-    lines.push('fix the cause, then run "raft-client check --repair"; see docs/library/changing-state-machines.md');
+    lines.push('fix the cause, then run "raft-client check --repair"; see docs/operations/checking-replicas.md');
   return lines;
 }
 

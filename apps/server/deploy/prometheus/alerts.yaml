@@ -96,7 +96,7 @@ groups:
           ) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, then run raft-client check --repair. See docs/library/changing-state-machines.md.'
+          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, then run raft-client check --repair. See docs/operations/checking-replicas.md.'
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_failures_total[15m]) > 0
         labels: { severity: warning }
