@@ -7,7 +7,7 @@ const options = { timeout: 600_000 };
 
 test('the library benchmark writes and reads with each state machine', options, async () => {
   expect(await runBenchmark('library', [...short, '--transports', 'grpc', '--roles', 'follower'])).toMatchObject(
-    ['bytes', 'defineStateMachine', 'defineObjects'].flatMap((machine) =>
+    ['bytes', 'defineStateMachine', 'defineObjects', 'defineTables'].flatMap((machine) =>
       ['writes', 'reads'].map((operation) => ({ machine, load: `${operation}/s, 4 callers, follower` })),
     ),
   );
