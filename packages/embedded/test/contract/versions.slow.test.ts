@@ -335,6 +335,9 @@ describe.concurrent('a versioned stateMachine', () => {
     await using cluster = await prepare(mode, 1);
     const old = await cluster.deploy(0, 'v0');
     await old.app.propose(['add', 'a'], patient);
+    // The rehearsal at startup ends at the stored commit index, which only the next write advances. A wrapper has no
+    // final snapshot that would cover the last command.
+    await old.kv.set('next', 'write', patient);
 
     await expect(cluster.start(0, 'faulty')).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', message: bug });
     expect(await old.app.propose(['add', 'a'], patient)).toBe(2);
@@ -350,6 +353,19 @@ describe.concurrent('a versioned stateMachine', () => {
     expect([lock.isHeld(), old.fatal, next.fatal]).toEqual([true, [], []]);
     await next.close();
     await untilCount(last.app, 1104);
+  });
+
+  it('stops a new worker whose migration fails only on the last command in the log', async () => {
+    await using cluster = await prepare(allModes['shared, wrapper'], 1);
+    const old = await cluster.deploy(0, 'v0');
+    await old.app.propose(['add', 'a'], patient);
+    // If a background entry has followed the command, the start itself fails.
+    const errors = await cluster.start(0, 'faulty').then(
+      ({ fatal }) => fatal,
+      (error: unknown) => [error],
+    );
+    await vi.waitFor(() => expect(errors).toMatchObject([{ message: bug }]));
+    expect(await old.app.propose(['add', 'a'], patient)).toBe(2);
   });
 
   it.for(modes('shared, thread', isShared))('waits for the oldest worker of a follower (%s)', async ([, mode]) => {
