@@ -50,7 +50,7 @@ class Wrapper {
 }
 
 interface Mode {
-  readonly options?: Pick<JoinOptions, 'shared' | 'thread' | 'ephemeral' | 'tls'>;
+  readonly options?: Pick<JoinOptions, 'shared' | 'thread' | 'ephemeral' | 'tls' | 'electionTimeoutMs'>;
   readonly hasDiscovery?: boolean;
   readonly isInMemory?: boolean;
   readonly form?: 'instance' | 'wrapper';
@@ -260,7 +260,9 @@ describe.concurrent('a versioned stateMachine', () => {
   });
 
   it.for(modes('plain'))('keeps tables through a new index, a repair and a restore (%s)', async ([, mode]) => {
-    await using cluster = await prepare(mode, 3);
+    // An election aborts a repair, and the other cases can stall this event loop for longer than the default timeout.
+    const electionTimeoutMs = { min: 3000, max: 4000 };
+    await using cluster = await prepare({ ...mode, options: { ...mode.options, electionTimeoutMs } }, 3);
     await using remote = connect({ ...cluster.reach, stateMachine: definitions.indexedShop });
     const { app } = (await cluster.form('shop'))[0]!;
     await app.propose(['deposit', 'ada', 10], patient);
