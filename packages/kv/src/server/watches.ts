@@ -17,7 +17,7 @@ import type { StoreNode } from './node.js';
 import { type RespondingWatch, WatchResponses, type WatchResult } from './watch-responses.js';
 import { WatchScans } from './watch-scans.js';
 
-/** Identifies a request among those of one client, so that they can share a progress response. */
+/** Identifies a request among the requests of one client, so that they can share a progress response. */
 export interface PollTag {
   readonly group: string;
   readonly id: number;
