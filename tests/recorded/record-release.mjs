@@ -1,6 +1,6 @@
 // node tests/recorded/record-release.mjs COMMIT
 // Builds a release and records the directories that it writes, along with what it reads from them after a restart.
-// When a release adds a command or a format, use it in `write`.
+// When a release adds a command or a format, use it in `write` or `writeTables`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildEarlier } from '../../scripts/earlier.mjs';
 import { pack, unpack } from './directories.mjs';
 import { contentsOf, notebook } from './release-data.mjs';
+import { shops } from './release-tables.mjs';
 
 const commit = process.argv[2];
 const scratch = mkdtempSync(join(tmpdir(), 'raft-recorded-'));
@@ -46,8 +47,8 @@ async function startStore(storage) {
   return { node, kv: new KvClient({ peers: { 1: '1' }, connector: network.connector(), ...owner }) };
 }
 
-async function startEmbedded(directory) {
-  const application = commandVersion >= 2 && { stateMachine: notebook(core) };
+async function startEmbedded(directory, stateMachine) {
+  const application = commandVersion >= 2 && { stateMachine: stateMachine ?? notebook(core) };
   return joinCluster({
     directory,
     id: '1',
@@ -113,6 +114,29 @@ async function write({ node, kv, app }, phase) {
   return { key: name('session'), session, result };
 }
 
+/** Leaves rows, a rejected command, an alarm that has run, a pending alarm and a stored cursor. */
+async function writeTables({ app }, phase, price) {
+  await app.propose(['place', `${phase}/plain`, 'Zoë', price]);
+  await app.propose(['place', `${phase}/pending`, 'Zoë', price + 0.5, Date.UTC(2200, 0)]);
+  await app.propose(['place', `${phase}/other`, 'Ada', price]);
+  await app.propose(['place', `${phase}/cheap`, 'Zoë', price - 1]);
+  await app.propose(['place', `${phase}/rejected`, 'Zoë', -1]).catch(() => {});
+  await app.propose(['place', `${phase}/canceled`, 'Zoë', price, 1]);
+  while (!(await app.read(['all'])).refunds.some(({ key }) => key === `${phase}/canceled`)) await sleep(10);
+  await app.propose(['bookmark', phase, (await app.read(['page'])).next]);
+}
+
+async function recordTables(directory) {
+  const cluster = await startEmbedded(directory, shops(core).shop);
+  await writeTables(cluster, 'snapshot', 20);
+  await cluster.node.snapshot();
+  await writeTables(cluster, 'log', 10);
+  const { snapshotIndex, lastIndex } = cluster.node.status();
+  const recording = { snapshotIndex, lastIndex, contents: await cluster.app.read(['all']), files: pack(directory) };
+  await cluster.node.stop();
+  return recording;
+}
+
 const recordings = {};
 for (const [name, start] of Object.entries(setups)) {
   const directory = join(scratch, name);
@@ -130,6 +154,7 @@ for (const [name, start] of Object.entries(setups)) {
   recordings[name] = { snapshotIndex, lastIndex, sessions, contents: await contentsOf(second.kv), files };
   await second.node.stop();
 }
+if ('defineTables' in core) recordings.tables = await recordTables(join(scratch, 'tables'));
 writeFileSync(join(import.meta.dirname, `${commit}.json`), `${JSON.stringify(recordings, undefined, 2)}\n`);
 // The clients are still open.
 process.exit();

@@ -15,6 +15,7 @@ import { read } from '../repo/files.js';
 import { releases } from '../support/releases.js';
 import { unpack } from './directories.mjs';
 import { contentsOf, notebook } from './release-data.mjs';
+import { shops } from './release-tables.mjs';
 
 /** A directory that `record-release.mjs` wrote with the code of a release. */
 interface Recording {
@@ -63,9 +64,11 @@ async function startEmbedded<Embedded extends Pick<Cluster, 'ready' | 'close'>>(
   return cluster;
 }
 
+const recordingsOf = (commit: string) => JSON.parse(read(`tests/recorded/${commit}.json`)) as Record<string, Recording>;
+
 // recorded.test.ts covers command version 0.
 describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data of $commit', (release) => {
-  const recordings = JSON.parse(read(`tests/recorded/${release.commit}.json`)) as Record<string, Recording>;
+  const recordings = recordingsOf(release.commit);
   const hasVersion2 = release.commandVersion >= 2;
   const startApp = async () => startEmbedded(joinCluster({ ...member, directory, stateMachine: notebook(core) }));
 
@@ -148,5 +151,28 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
     ]);
     expect(await app.read(['total'])).toBe(42n);
     expect(await app.propose(['note', 'new', new Date(0)])).toBe(3);
+  });
+});
+
+const commits = releases.map(({ commit }) => commit);
+
+describe.each(commits.slice(commits.indexOf('8c03929e')))('tables of %s', (commit) => {
+  const { files, snapshotIndex, contents } = recordingsOf(commit)['tables']!;
+  const { shop, nextShop } = shops(core);
+  beforeEach(() => unpack(files, directory));
+
+  it('have the same rows, times, index order and cursors after replaying the log on the snapshot', async () => {
+    const { app, node } = await startEmbedded(joinCluster({ ...member, directory, stateMachine: shop }));
+    expect(node.status()).toMatchObject({ snapshotIndex, stateMachineVersion: { active: 1 } });
+    expect(await app.read(['all'])).toEqual(contents);
+    expect(await app.read(['resume', 'snapshot'])).toEqual(['snapshot/cheap']);
+    expect(await app.read(['resume', 'log'])).toEqual(['snapshot/cheap']);
+  });
+
+  it('migrate to the next version, which runs their pending alarms', async () => {
+    const { app } = await startEmbedded(joinCluster({ ...member, directory, stateMachine: nextShop }));
+    await expect
+      .poll(async () => (await app.read(['all'])).refunds.map(({ key }) => key))
+      .toEqual(['log/canceled', 'log/pending', 'snapshot/canceled', 'snapshot/pending']);
   });
 });
