@@ -5,6 +5,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { expect, it, onTestFinished } from 'vitest';
+import { stoppingLikeCrash } from '../support/crash.js';
 import { freeBasePort } from '../support/ports.js';
 import { until } from '../support/until.js';
 import { createProxy } from './support/proxy.js';
@@ -30,7 +31,7 @@ it.each([
         startNode({
           id,
           bootstrap,
-          transport: transport({ nodeId: id, clusterId: 'raft', listen: listenOf(id) }),
+          transport: stoppingLikeCrash(transport({ nodeId: id, clusterId: 'raft', listen: listenOf(id) })),
           storage: memoryStorage(),
           stateMachine: new KvStateMachine(),
           service: kvService,

@@ -9,6 +9,7 @@ import {
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, vi } from 'vitest';
+import { stoppingLikeCrash } from '../../../tests/support/crash.js';
 import { type ClusterClient, nodeService } from '../src/index.js';
 
 type Accounts = Record<string, number>;
@@ -53,12 +54,16 @@ export async function startCluster<Command, Result, Query, Answer>(
       id,
       bootstrap,
       storage: storages[at]!,
-      transport: (identity) => network.transport({ ...identity, address: bootstrap[id]! }),
+      transport: (identity) =>
+        stoppingLikeCrash(
+          network.transport({ ...identity, address: bootstrap[id]! }),
+          () => nodes[at]!.status().state === 'stopped',
+        ),
       stateMachine: stateMachine(id),
       service: nodeService,
       ...options,
     });
-  const nodes = await Promise.all(ids.map(start));
+  const nodes: RaftNode<Command, Result, Query, Answer>[] = await Promise.all(ids.map(start));
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
   const leader = (): Promise<RaftNode<Command, Result, Query, Answer>> =>
     vi.waitFor(() => nodes.find((node) => node.status().role === 'leader') ?? expect.unreachable());

@@ -2,6 +2,7 @@ import { createNode } from '@raft/core';
 import type { Entry, NodeId, RaftNode, RaftNodeOptions, Storage, Transport } from '@raft/core';
 import { KvStateMachine } from '@raft/kv';
 import type { KvAnswer, KvQuery, KvResult } from '@raft/kv';
+import { stoppingLikeCrash } from '../../support/crash.js';
 import { until } from '../../support/until.js';
 import { clusterId } from './networks.js';
 import type { Network } from './networks.js';
@@ -83,6 +84,7 @@ export class Cluster {
       electionTimeoutMs,
       ...this.#options,
     });
+    stoppingLikeCrash(transport, () => runningNode.node.status().state === 'stopped');
     runningNode.node.on('fatal', ({ error }) => this.#failures.push(error.message));
     try {
       await runningNode.node.start();
@@ -93,7 +95,7 @@ export class Cluster {
     this.#runningNodes.set(id, runningNode);
   }
 
-  /** Stops the nodes. Their storage is kept for the next start. */
+  /** Stops the nodes without naming a successor. Their storage is kept for the next start. */
   async stop(...ids: NodeId[]): Promise<void> {
     await Promise.all(
       ids.map(async (id) => {

@@ -7,6 +7,7 @@ import { preferredLeader } from './extensions/priority.js';
 import { isReachable } from './extensions/quiescence.js';
 import { isSoleVoter } from './extensions/sole-voter.js';
 import type { Progress } from './progress.js';
+import { quorumValue } from './quorum.js';
 import type { Leader, RaftState } from './state.js';
 
 // Leadership transfer (thesis, section 3.10): the leader stops accepting proposals, brings the target's log up to date,
@@ -136,7 +137,14 @@ export function continueTransfer(state: Leader): void {
 function sendTimeoutNow(state: Leader, to: NodeId): void {
   // Revoke the lease, because voters will vote for the target even though this leader is alive.
   state.leader.isLeaseRevoked = true;
-  state.messagesNow.push({ type: 'timeoutNow', from: state.id, to, term: state.currentTerm });
+  const inOrder = state.leader.progress.get(to)?.isAhead === true;
+  state.messagesNow.push({
+    type: 'timeoutNow',
+    from: state.id,
+    to,
+    term: state.currentTerm,
+    ...(inOrder && { inOrder }),
+  });
 }
 
 export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
@@ -154,6 +162,32 @@ export function stepDownAfterRemoval(state: Leader): void {
   const lastMessages = state.messagesNow;
   stepDown(state, 'this node is not a voter in the committed configuration', 'removed');
   state.messagesNow = lastMessages;
+}
+
+/**
+ * Tells a successor to campaign, because this leader is about to stop. Unlike a transfer, it cannot wait until a follower
+ * has acknowledged the whole log, and under load none has. TimeoutNow arrives behind the entries in flight instead, so the
+ * follower that was sent the most entries gets every vote. If some of them are lost, an ordinary election follows.
+ */
+export function nameSuccessor(state: Leader): void {
+  const { configuration, leader, transfer } = state;
+  const told = transfer !== undefined && transfer.sentRound > 0 ? transfer.target : undefined;
+  const available = [...leader.progress].filter(([id, one]) => !one.hasOtherStorage && isReachable(state, id, one));
+  // The successor cannot count on this node's vote.
+  if (quorumValue(configuration, (id) => Number(available.some(([one]) => one === id))) === 0) return;
+  const sentIndex = (one: Progress): number => (one.state === 'replicate' ? one.nextIndex - 1 : one.matchIndex);
+  const [best] = available
+    .filter(([id]) => configuration.voters.includes(id))
+    .toSorted(
+      ([idA, a], [idB, b]) =>
+        // The target of a transfer may be campaigning already, and a second candidate would split the vote.
+        Number(idB === told) - Number(idA === told) ||
+        Math.sign(b.priority) - Math.sign(a.priority) ||
+        sentIndex(b) - sentIndex(a) ||
+        b.priority - a.priority ||
+        b.matchIndex - a.matchIndex,
+    );
+  if (best !== undefined) sendTimeoutNow(state, best[0]);
 }
 
 export function settleTransfer(state: RaftState): void {

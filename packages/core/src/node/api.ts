@@ -333,8 +333,9 @@ export interface RaftNode<Command, Result, Query, Answer> {
   on<Name extends keyof NodeEvents>(event: Name, listener: (event: NodeEvents[Name]) => void): () => void;
   /**
    * Leaves the group's transport, rejects pending calls with {@link NodeStoppedError}, and closes the storage. Safe to
-   * call twice. Throws what closing the storage throws. A leader with {@link RaftNode.whileLeader} jobs first ends them
-   * and transfers leadership, so that they resume on another node without an election timeout.
+   * call twice. Throws what closing the storage throws. A leader tells a successor to take over, which saves an election
+   * timeout, and does not wait for the result. With {@link RaftNode.whileLeader} jobs, it first ends them and waits for a
+   * leadership transfer.
    */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

@@ -289,7 +289,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     }
     if (this.#handover !== undefined) await this.#handover;
     try {
-      await this.#close();
+      await this.#close({ isClean: true });
     } finally {
       await this.#closeTransport?.();
     }
@@ -317,7 +317,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#events.emit('fatal', { error });
   }
 
-  #close(): Promise<void> {
+  #close({ isClean } = { isClean: false }): Promise<void> {
     if (this.#closing !== undefined) return this.#closing;
     const wasRunning = this.#state === 'running';
     this.#state = 'stopped';
@@ -325,7 +325,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#stopAlarms?.();
     this.#detachMachine();
     this.#driver?.control.manager?.stop();
-    if (wasRunning) this.#driver?.detach();
+    if (wasRunning) this.#driver?.detach({ isClean });
     this.#sessionCalls.stop();
     const stopped = this.#driver?.stop(() => this.#stoppedError(true));
     this.#calls.stop((maybeDone) => this.#stoppedError(maybeDone));

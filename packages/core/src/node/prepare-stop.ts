@@ -47,9 +47,11 @@ async function handOver({ node, options: { logger, raft }, jobs }: Stopping): Pr
  * reach it in a snapshot (`firstSendableIndex`).
  */
 function drain(stopping: Stopping): Promise<void> | undefined {
-  const { options, raft } = stopping;
+  const { node, options, raft } = stopping;
+  // Committed entries need no leader. There is none if the leader has just stopped and its successor is campaigning.
+  const canAdvance = raft.leaderId !== undefined || node.status().appliedIndex < raft.commitIndex;
   // A test that awaits `stop` cannot advance its clock meanwhile.
-  const canWait = options.clock === systemClock() && raft.leaderId !== undefined;
+  const canWait = options.clock === systemClock() && canAdvance;
   if (!options.snapshots.isTakenAtStop || !canWait || isDrained(stopping)) return undefined;
   stopping.freezeLog();
   return untilDrained(stopping).catch(() => undefined); // the node has failed, and has reported why

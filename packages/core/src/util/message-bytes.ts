@@ -32,5 +32,6 @@ function sum(items: readonly { readonly data: Uint8Array }[]): number {
  */
 export function isBulk(message: Message): boolean {
   if (message.type === 'appendEntries') return message.entries.length > 0 || message.inOrder === true;
+  if (message.type === 'timeoutNow') return message.inOrder === true;
   return message.type === 'propose' || message.type === 'installSnapshot';
 }

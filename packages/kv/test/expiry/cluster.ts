@@ -4,6 +4,7 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
+import { stoppingLikeCrash } from '../../../../tests/support/crash.js';
 import { KvStateMachine } from '../../src/index.js';
 import type { StoreAnswer, StoreQuery, StoreResult } from '../../src/types.js';
 
@@ -108,6 +109,7 @@ export class ExpiryCluster {
       ...this.#options,
       ...options,
     });
+    stoppingLikeCrash(transport, () => node.status().state === 'stopped');
     const member = { id, node, machine, storage, transport, applied, warnings };
     this.#members.set(id, member);
     await transport.start();

@@ -5,7 +5,6 @@ import { sendHeartbeats } from '../heartbeats.js';
 import { startHeartbeatRound } from '../leader.js';
 import { replyWithTerm, sendAppends } from '../replication.js';
 import type { Leader, RaftState } from '../state.js';
-import { stamp } from './cluster-uuid.js';
 import { forgetStatedTimeout } from './idle-heartbeats.js';
 import { leavesCampaignToOthers } from './priority.js';
 import {
@@ -123,15 +122,11 @@ export function askForLeader(state: RaftState): void {
   requestVotes(state, true);
 }
 
-/**
- * Returns the heartbeats that a leader sends on shutdown. Without them, quiescent followers would not notice that it is
- * gone.
- */
-export function finalHeartbeats(state: RaftState): readonly Message[] {
-  if (!state.isLeader() || !state.options.quiesce) return [];
+/** Sends a last round on shutdown. Without it, quiescent followers would not notice that the leader is gone. */
+export function sendFinalHeartbeats(state: Leader): void {
+  if (!state.options.quiesce) return;
   wakeGroup(state);
   startHeartbeatRound(state);
   sendAppends(state);
   sendHeartbeats(state);
-  return stamp(state, state.messagesNow);
 }

@@ -63,6 +63,8 @@ function firstOf<T>(set: ReadonlySet<T>): T | undefined {
 interface ProcessPools {
   readonly elections: SlotPool;
   readonly probes: SlotPool;
+  /** How many stopping leaders have named a successor in the period that ends at `until`. */
+  successors: { count: number; readonly until: number };
 }
 
 const poolsByTransport = new WeakMap<Transport, ProcessPools>();
@@ -71,6 +73,7 @@ function poolsOf(transport: Transport): ProcessPools {
   const pool = poolsByTransport.get(transport) ?? {
     elections: new SlotPool(MAX_CAMPAIGNS, MAX_AWAKE),
     probes: new SlotPool(MAX_PROBES, MAX_PROBES),
+    successors: { count: 0, until: Number.NEGATIVE_INFINITY },
   };
   poolsByTransport.set(transport, pool);
   return pool;
@@ -125,6 +128,15 @@ export class WakeThrottle {
     }
     if (isUrgent && this.#state === 'waiting') this.#pool.prioritize(this);
     raft.hold(this.#state === 'waiting');
+  }
+
+  /**
+   * Whether a stopping leader may name a successor, which campaigns without waiting for a slot. If a process stops
+   * thousands of leaders, only the first ones do. The other groups queue for their elections as after a crash.
+   */
+  admitSuccessor(now: number): boolean {
+    if (now >= this.#process.successors.until) this.#process.successors = { count: 0, until: now + this.#maxMs };
+    return this.#process.successors.count++ < MAX_CAMPAIGNS;
   }
 
   granted(): void {

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { memoryNetwork } from '@raft/transport-memory';
 import type { MemoryNetwork } from '@raft/transport-memory';
+import { stoppingLikeCrash } from '../../../../../tests/support/crash.js';
 import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import { createNode } from '../../../src/index.js';
 import type { LogLevel, Message, NodeId, RaftNode, RaftNodeOptions, Transport } from '../../../src/index.js';
@@ -58,6 +59,8 @@ export interface ClusterOptions {
   readonly transport?: (id: NodeId) => Partial<Transport>;
   /** Defaults to in-memory storage wrapped in {@link tappedStorage}. */
   readonly storage?: (id: NodeId, clock: VirtualClock) => TappedStorage;
+  /** Lets a stopping leader name a successor. By default that message is lost, so tests can use `stop()` as a crash. */
+  readonly namesSuccessors?: boolean;
 }
 
 const address = (id: NodeId): string => `127.0.0.1:700${id}`;
@@ -87,6 +90,7 @@ export function testCluster({
   options = {},
   transport: ownTransports = () => ({}),
   storage: makeStorage = () => tappedStorage(),
+  namesSuccessors = false,
 }: ClusterOptions = {}): TestCluster {
   const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const network = memoryNetwork({ clock });
@@ -144,6 +148,7 @@ export function testCluster({
       log,
       logEvents,
     };
+    if (!namesSuccessors) stoppingLikeCrash(transport, () => member.node.status().state === 'stopped');
     if (machine === versionedRecorder) driveStart(member.node, clock);
     members.set(id, member);
     return member;
