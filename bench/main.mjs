@@ -22,6 +22,7 @@ const benchmarks = {
   coordination: 'lock handoffs, compared with etcd and Redis',
   web: 'requests per second of Express with sessions and a rate limit, compared with Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
+  failover: 'the wait for a write after the leader is killed, paused or stopped, compared with etcd',
   maintenance: 'restart and backup time, next to etcd',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   'large-state': 'pauses and memory of a large state during a snapshot, a backup, a check, a join and a restart',
@@ -80,9 +81,9 @@ async function runBenchmark(name, args) {
   const report = await benchmark.run(values, temporaryDirectory());
 
   const context = { command: ['pnpm bench', name, ...args].join(' '), machine: describeMachine() };
-  const { results, failures = [] } = report;
-  const markdown = `\`${context.command}\` on ${context.machine}\n\n${formatReport(report)}\n`;
-  const json = `${JSON.stringify({ ...context, results, failures }, undefined, 2)}\n`;
+  const { results, notes = [], failures = [] } = report;
+  const markdown = `\`${context.command}\` on ${context.machine}\n\n${[formatReport(report), ...notes].join('\n\n')}\n`;
+  const json = `${JSON.stringify({ ...context, results, notes, failures }, undefined, 2)}\n`;
   process.stdout.write(values.json ? json : markdown);
   if (values.output !== undefined) {
     mkdirSync(dirname(values.output), { recursive: true });

@@ -7,7 +7,7 @@ import { median, medianAndRange, sum } from './harness/report.mjs';
 import { coldSeconds, warmUp, warmUpFlags } from './harness/warm-up.mjs';
 
 /** @import { Load, LoadResult } from './harness/cluster.mjs' */
-/** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'clientUrls' | 'leaderUrl'>} Target */
+/** @typedef {Omit<Awaited<ReturnType<typeof startEtcd>>, 'clientUrls' | 'leader' | 'leaderUrl'>} Target */
 /** @typedef {Omit<LoadResult, 'clientCpuMs'> & { serverCpuUs?: number, clientCpuUs?: number }} Measurement */
 /** @typedef {Measurement & { cluster: string, operation: string, callers: number, round: number }} Result */
 

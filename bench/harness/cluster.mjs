@@ -142,21 +142,24 @@ export async function startEtcd(directory) {
     };
     return start('etcd', toArguments(flags));
   });
-  const leader = await waitFor('an etcd leader', async () => {
-    for (const url of clientUrls) {
-      /** @type {{ leader?: string, header: { member_id: string } } | undefined} */
-      const status = await fetchJson(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' });
-      if (status?.leader !== undefined && status.leader === status.header.member_id) return url;
-    }
-    return undefined;
-  });
+  const leader = () =>
+    waitFor('an etcd leader', async () => {
+      for (const url of clientUrls) {
+        /** @type {{ leader?: string, header: { member_id: string } } | undefined} */
+        const status = await fetchJson(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+        if (status?.leader !== undefined && status.leader === status.header.member_id) return url;
+      }
+      return undefined;
+    });
+  const leaderUrl = await leader();
   const generator = loadGenerator('etcd-load', {});
   return {
     processes,
     clientUrls,
-    leaderUrl: leader,
+    leader,
+    leaderUrl,
     /** @param {Load} load */
-    load: (load) => generator.run(leader, load),
+    load: (load) => generator.run(leaderUrl, load),
     async stop() {
       await generator.stop();
       await kill(processes);

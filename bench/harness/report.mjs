@@ -7,6 +7,7 @@ import { availableParallelism, cpus, release, type } from 'node:os';
  * @typedef {object} Report
  * @property {Row[]} results The measurements, which `--json` prints.
  * @property {Row[][]} [tables] Summaries to print in Markdown instead of the measurements.
+ * @property {string[]} [notes] Conditions that a reader needs to interpret the figures.
  * @property {string[]} [failures] The expectations that the run did not meet. Any failure sets exit code 1.
  */
 

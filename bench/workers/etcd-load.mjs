@@ -5,6 +5,7 @@ import { connect } from 'node:http2';
 import { serve } from '../../scripts/child.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
 import { grpcHeaders, grpcMessage } from './frames.mjs';
+import { steadyWriter } from './steady-writer.mjs';
 
 /** @typedef {import('node:http2').ClientHttp2Session} Session */
 
@@ -24,7 +25,26 @@ serve({
     if (load.separateClients) for (const session of sessions) session.close();
     return result;
   },
+  ...steadyWriter(([url]) => {
+    const session = connect(url);
+    return { write: (key) => putUntilDone(session, key), close: () => session.destroy() };
+  }),
 });
+
+/**
+ * A follower does not resend a write that it has forwarded to a failed leader, so that call would wait 7 s for its
+ * timeout. Resending it measures etcd's election instead. The first response settles the write.
+ * @type {(session: Session, key: string) => Promise<void>}
+ */
+function putUntilDone(session, key) {
+  /** @type {NodeJS.Timeout} */
+  let timer;
+  return new Promise((resolve, reject) => {
+    const send = () => void call(session, put, key).then(resolve, reject);
+    timer = setInterval(send, 20);
+    send();
+  }).finally(() => clearInterval(timer));
+}
 
 /** @type {(session: Session, method: typeof put, key: string) => Promise<void>} */
 function call(session, { headers, valueField }, key) {

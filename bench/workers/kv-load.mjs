@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { runClosedLoop, value } from './closed-loop.mjs';
+import { steadyWriter } from './steady-writer.mjs';
 
 /**
  * @typedef {object} Options
@@ -53,4 +54,8 @@ serve({
     if (load.separateClients) await Promise.all(clients.map((client) => client[Symbol.asyncDispose]()));
     return result;
   },
+  ...steadyWriter((peers) => {
+    const client = new KvClient({ peers, connector: createConnector(connectorOptions) });
+    return { write: (name) => client.set(name, value), close: () => client.close() };
+  }),
 });
