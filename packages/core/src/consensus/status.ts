@@ -3,6 +3,7 @@ import type { ActiveRole } from './effects.js';
 import { isCommandVersionKnown, ownVersion, switchVersionOf, versionsOfMembers } from './extensions/command-version.js';
 import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
+import { isQuiescent } from './extensions/quiescence.js';
 import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
 import { hasCaughtUp } from './followers.js';
 import type { Change } from './membership.js';
@@ -203,7 +204,7 @@ export class RaftStatus {
 
   /** The leader sends no heartbeats, or a follower expects none. */
   get isQuiescent(): boolean {
-    return this.state.quiescence.isQuiescent;
+    return isQuiescent(this.state);
   }
 
   /** Whether this node has failed enough elections that further ones are not worth reporting. */

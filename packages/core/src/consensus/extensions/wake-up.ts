@@ -10,8 +10,10 @@ import { leavesCampaignToOthers } from './priority.js';
 import {
   isQuiescent,
   isQuorumReachable,
+  mustAskLeader,
   probeBy,
   quiesceIfAcknowledged,
+  recordResponse,
   wakeForCall,
   wakeGroup,
 } from './quiescence.js';
@@ -74,6 +76,8 @@ export function wakeForMessage(state: RaftState, message: Message): void {
       )
         return;
       forgetStatedTimeout(state, message.from);
+      // The leader has restarted or stepped down, so there is no point in asking for it.
+      if (state.isFollower() && message.from === state.leaderId) state.follower.leaderLink = 'unchanged';
       // Wake the quiescent leader too. It must send a heartbeat before the candidate retries, or it will be deposed.
       if (isQuiescent(state) && state.isFollower() && state.leaderId !== undefined)
         replyWithTerm(state, state.leaderId);
@@ -82,6 +86,9 @@ export function wakeForMessage(state: RaftState, message: Message): void {
       return wakeForCall(state, 'read');
     case 'propose':
       return wakeForCall(state, 'write');
+    case 'readIndexResponse':
+    case 'proposeResponse':
+      return recordResponse(state, message);
     default:
   }
 }
@@ -106,7 +113,7 @@ export function probeUnreachable(state: Leader): void {
 export function needsLeader(state: RaftState): boolean {
   const { configuration, founding, id, leaderId, options, removedBy } = state;
   if (founding !== undefined || removedBy !== undefined || isQuiescent(state)) return false;
-  if (leavesCampaignToOthers(state) && canCampaign(state)) return true;
+  if (mustAskLeader(state) || (leavesCampaignToOthers(state) && canCampaign(state))) return true;
   return options.quiesce && leaderId === undefined && state.isHardStateDurable && membersOf(configuration).has(id);
 }
 
@@ -117,6 +124,7 @@ export function needsLeader(state: RaftState): boolean {
 export function askForLeader(state: RaftState): void {
   // Step down so that votes from an earlier campaign no longer count.
   if (!state.isFollower()) stepDown(state, 'this node cannot campaign and is looking for a leader');
+  else state.follower.leaderLink = 'unchanged';
   state.drawElectionTimeout();
   state.electionDeadline += (2 ** Math.min(state.attempts.leaderQueries++, 4) - 1) * state.electionTimeoutMs;
   requestVotes(state, true);
