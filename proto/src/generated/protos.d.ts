@@ -8835,6 +8835,9 @@ export namespace kv {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** StatusRequest awaitTerm. */
+            awaitTerm: number;
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link kv.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -8858,6 +8861,9 @@ export namespace kv {
 
             /** Properties of a StatusRequest. */
             interface $Properties {
+
+                /** StatusRequest awaitTerm */
+                awaitTerm?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -11019,10 +11019,14 @@ export const kv = $root.kv = (() => {
                     $assign(this, properties);
             };
 
+            StatusRequest.prototype.awaitTerm = 0;
+
             StatusRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 _depth = $checkDepth(_depth, $util);
+                if (message.awaitTerm != null && $hasOwn.call(message, "awaitTerm") && $isNonZero(message.awaitTerm))
+                    writer.uint32(8).uint64(message.awaitTerm);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11031,7 +11035,7 @@ export const kv = $root.kv = (() => {
             StatusRequest.decode = function (reader, length, _end, _depth, _target) {
                 reader = $readerOf(reader);
                 _depth = $checkDepth(_depth, $Reader);
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -11047,7 +11051,19 @@ export const kv = $root.kv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    $readUnknown(reader, message, start, tag, tag & 7, _depth);
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.awaitTerm = value;
+                            else
+                                delete message.awaitTerm;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
                 $leaveMessage(reader, length, end, _end);
                 return message;

@@ -137,7 +137,7 @@ export class WatchCursor {
     // The position of a shared poll can advance between attempts.
     const encode: PreparedRequest['encode'] = (header) =>
       protoRequest({ watch: { ...this.#select, ...position, waitMs } })(header);
-    return { ...watchRequest, encode, history: this.#history };
+    return { ...watchRequest, encode, history: this.#history, isLongPoll: waitMs > 0 };
   }
 }
 

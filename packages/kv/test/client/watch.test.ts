@@ -12,6 +12,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 /** A server with `count` changes to one key, starting at revision 1. */
 function withChanges(count: number, oldest = 1, pageSize = 3): Script {
   return ({ request, answer, raw }) => {
+    if (request.status) return answer({ status: {} });
     const { fromRevision: from } = request.watch as kvV1.WatchRequest;
     if (from === 0) return answer({ watch: { nextRevision: count + 1 } });
     if (from < oldest) return raw(encodeError(new HistoryGoneError(from, oldest)));

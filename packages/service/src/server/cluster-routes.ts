@@ -4,11 +4,11 @@ import { checkToProto } from '../wire/check.js';
 import { changeFrom, membershipToProto, previewToProto } from '../wire/membership.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { settingsFromProto, settingsToProto } from '../wire/settings.js';
-import { statusToProto } from '../wire/status.js';
 import { Backups } from './backups.js';
 import type { ServiceContext } from './context.js';
 import { performAtLeader } from './leader-relay.js';
 import type { Route, RouteOptions, Routes } from './route.js';
+import { statusRoute } from './status-route.js';
 
 type Operation = (context: ServiceContext, body: Uint8Array, options: CallOptions) => Promise<ResponseBody>;
 
@@ -37,15 +37,7 @@ const requests: Readonly<Record<string, ClusterRequest>> = {
 
 /** The routes that every service has, whatever its state machine: status, sessions and administration. */
 export function clusterRoutes(context: ServiceContext): Routes {
-  const status: Route<ResponseBody> = {
-    tag: 0x3a,
-    role: 'read',
-    // Members ask each other for their status, for example to learn how much memory the others have.
-    isOpenToMembers: true,
-    kind: 'read',
-    perform: () => ({ status: statusToProto(context.status()) }),
-    encode: encodeResponse,
-  };
+  const status = statusRoute(context);
   const routeOf = (request: ClusterRequest): Route<ResponseBody> => ({
     tag: request.tag,
     role: request.role,

@@ -13,6 +13,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { HistoryChangedError } from '../../src/errors.js';
 import {
+  alive,
   type Asked,
   inSequence,
   leads,
@@ -275,12 +276,12 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
 
   it('leaves time to retry a read on another server', async () => {
     const { servers, client, clock } = world();
-    servers.on('a', silent);
+    servers.on('a', alive(silent));
     servers.on('b', leads);
     const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(500);
     expect(read.code).toBe('done');
-    expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([900, 450]);
+    expect(servers.calls.map(({ request }) => request.timeoutMs)).toEqual([900, 450]);
   });
 
   it('fails an unanswered read with the last error', async () => {

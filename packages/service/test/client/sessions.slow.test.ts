@@ -10,7 +10,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Lifetime } from '../../src/client/lifetime.js';
 import { type Outcome, watch } from '../fakes/outcome.js';
-import { type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
+import { alive, type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
 import { batchingWorld, type World, worlds } from '../fakes/world.js';
 
 /** Opens sessions with ids 100, 200 and so on, and passes non-session requests to `script`. */
@@ -62,13 +62,13 @@ describe.each(worlds)('writes in a session (%s)', (_client, world) => {
     await made.clock.advance(1000);
     expect(write.value).toBe('applied');
     expect(positions(made)).toEqual(['100/1/1', '100/1/1']);
-    expect(made.servers.order).toBe('a a b');
+    expect(made.servers.calls.map(({ address }) => address)).toEqual(['a', 'a', 'b']);
   });
 
   it('accept a late response to a timed-out attempt if it arrives first', async () => {
     const made = world({ sessions: true });
     const late: Asked[] = [];
-    const holds = opens((asked) => void late.push(asked));
+    const holds = alive(opens((asked) => void late.push(asked)));
     for (const address of ['a', 'b', 'c']) made.servers.on(address, holds);
     const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(600);
@@ -175,7 +175,8 @@ describe.each(worlds)('writes in a session (%s)', (_client, world) => {
   });
 
   it('that wait for a slot are each woken once, in order', async () => {
-    const made = world({ sessions: true });
+    // With a single server, the client sets no timer to notice silence.
+    const made = world({ sessions: true, peers: ['a'] });
     made.servers.on('a', opens(leads));
     await made.client.propose('k');
     const wait = vi.spyOn(Lifetime.prototype, 'wakeAt');
@@ -338,6 +339,7 @@ function cluster(made: World, plans: Readonly<Record<string, readonly string[]>>
         return asked.answer({ openSession: { id } });
       }
       const name = plan[turn++ % plan.length]!;
+      if (request.status) return behaviors[name]!.script(asked);
       const { id, sequence } = request.session as { id: number; sequence: number };
       // Keep the entry, so that the id is never reused.
       if (name === 'forgets the session') sessions.set(id, undefined);

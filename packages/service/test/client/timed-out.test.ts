@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Servers } from '../../src/client/servers.js';
-import { leads } from '../fakes/servers.js';
+import { alive, leads } from '../fakes/servers.js';
 import { connectWorld } from '../fakes/world.js';
 
 it('a client leaves a server only after it has been silent for several round trips', () => {
@@ -40,13 +40,16 @@ it.each([
   ['leaves a server that has only served a read, which may be local', 'read', 'b'],
 ] as const)('when an old request times out, a client %s', async (_, method, expected) => {
   const { clock, servers, client } = connectWorld();
-  servers.on('a', (asked) => void (asked.key === 'stuck' || clock.setTimer(clock.now() + 300, () => leads(asked))));
+  servers.on(
+    'a',
+    alive((asked) => void (asked.key === 'stuck' || clock.setTimer(clock.now() + 300, () => leads(asked)))),
+  );
   servers.on('b', leads);
   client.read('stuck').catch(() => {});
   await clock.advance(1800);
   const recent = client[method]('recent');
   await clock.advance(1000);
   await recent;
-  expect(servers.order).toBe(`a a ${expected}`);
+  expect(servers.calls.map(({ address }) => address)).toEqual(['a', 'a', expected]);
   client.close();
 });

@@ -64,6 +64,11 @@ export class FakeServers implements Connector {
     return channel;
   }
 
+  /** All requests except those for the status. */
+  get calls(): Asked[] {
+    return this.asked.filter(({ request }) => !request.status);
+  }
+
   /** The addresses that received requests, in order. */
   get order(): string {
     return this.asked.map(({ address }) => address).join(' ');
@@ -163,3 +168,9 @@ export const respondsWith =
     asked.error(error);
 
 export const silent: Script = () => {};
+
+/** Responds to status requests immediately, so that the client keeps waiting for the requests that `script` delays. */
+export const alive =
+  (script: Script): Script =>
+  (asked) =>
+    asked.request.status ? asked.answer({ status: { id: asked.address, role: 'leader' } }) : script(asked);

@@ -185,7 +185,7 @@ export class LockQueue {
     const attemptMs = waitMs + Math.max(100, attemptMsFor(lease.ttlMs));
     const request = (waitMs: number): PreparedRequest<'waitForLock'> => {
       const encode = protoRequest({ waitForLock: { lease: lease.id, waitMs } });
-      return { type: 'waitForLock', encode, kind: 'read', history: lease.history, attemptMs };
+      return { type: 'waitForLock', encode, kind: 'read', history: lease.history, attemptMs, isLongPoll: waitMs > 0 };
     };
     const polling = new LinkedController(signal, lease.signal);
     try {

@@ -9,14 +9,14 @@ import { ClusterGuard, historyIdOf } from '../cluster-guard.js';
 import type { Discovery } from '../discovery.js';
 import type { Lifetime } from '../lifetime.js';
 import { LinkedController } from '../linked-controller.js';
-import { Probes } from '../probes.js';
-import { Relocation } from '../relocation.js';
-import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol, statusRequest } from '../request.js';
+import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
 import { isRefusedCall } from '../retry-policy.js';
 import { countDown, type SendLimits } from '../send-limits.js';
+import { ServerSearch } from '../server-search.js';
 import type { ServerChannel, Servers } from '../servers.js';
 import type { Slot } from '../session-window.js';
+import { SilenceWatch } from '../silence-watch.js';
 import { StrandedCommands } from '../stranded-commands.js';
 import { failure, type Outcome } from './stage.js';
 
@@ -50,6 +50,10 @@ export interface SentAttempt {
   readonly address: string;
   /** Whether the request acknowledged all earlier commands of its session. */
   wasOldest: boolean;
+  /** Set while the attempt waits for the probe of its server. */
+  isProbing?: boolean;
+  /** Set if the request was given to a channel during its handshake. */
+  handshake?: { readonly channel: ServerChannel; readonly withdrawal: LinkedController };
   /** Set if the request was aborted because the client left its server during the handshake. */
   isWithdrawn?: true;
   readonly token?: string | undefined;
@@ -63,8 +67,8 @@ export class ConnectionStage {
   readonly #respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void;
   readonly #batchSupport: BatchSupport;
   readonly #guard: ClusterGuard;
-  readonly #probes: Probes;
-  readonly #relocation: Relocation | undefined;
+  readonly #search: ServerSearch;
+  readonly #silence: SilenceWatch<SentAttempt>;
   readonly #stranded = new StrandedCommands<SentAttempt>();
 
   constructor(parts: ConnectionParts, respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void) {
@@ -72,12 +76,8 @@ export class ConnectionStage {
     this.#respond = respond;
     this.#batchSupport = new BatchSupport(parts.lifetime.clock, parts.protocol);
     this.#guard = new ClusterGuard(parts.servers, parts.lifetime, parts.logger, this.sendUnchecked.bind(this));
-    this.#probes = new Probes(parts.servers, parts.lifetime, this.#guard);
-    this.#relocation = parts.servers.canLookUp
-      ? new Relocation(parts.servers, parts.lifetime, (to, timeoutMs) =>
-          this.sendUnchecked(to, statusRequest, { timeoutMs }),
-        )
-      : undefined;
+    this.#search = new ServerSearch(parts.servers, parts.lifetime, this.#guard);
+    this.#silence = new SilenceWatch(parts.servers, parts.lifetime, this.#search, (sent) => this.#release(sent));
   }
 
   send(attempt: Attempt): void {
@@ -93,11 +93,10 @@ export class ConnectionStage {
     }
     if (response === undefined) return this.#respond(sent, batchUnsupported);
     if (attempt.call.session.slot !== undefined) this.#stranded.add(sent);
-    this.#relocation?.onAttempt(attempt.call.deadline - attempt.leftMs);
+    this.#silence.add(target, sent, attempt.call.request.isLongPoll === true);
     response.then(
       (bytes) => {
-        this.#relocation?.onResponse();
-        this.#stranded.delete(sent);
+        this.#ended(sent, true);
         if (!isCurrent(attempt)) return;
         const outcome = this.#answered(sent, bytes);
         if (!isError(outcome) || outcome.error instanceof OutOfOrderError) this.#retryStranded(sent.address);
@@ -105,10 +104,16 @@ export class ConnectionStage {
         else this.#respond(sent, outcome);
       },
       (error: unknown) => {
-        this.#stranded.delete(sent);
+        this.#ended(sent, false);
         if (isCurrent(attempt)) this.#respond(sent, this.#failed(sent, error));
       },
     );
+  }
+
+  #ended(sent: SentAttempt, hasResponse: boolean): void {
+    sent.handshake?.withdrawal.unlink();
+    this.#stranded.delete(sent);
+    this.#silence.delete(sent.address, sent, sent.attempt.call.request.isLongPoll === true, hasResponse);
   }
 
   #rejected(sent: SentAttempt, response: ErrorResponse): void {
@@ -136,10 +141,22 @@ export class ConnectionStage {
   /** Once the server that the client has switched to works, commands need not wait for the previous one any longer. */
   #retryStranded(address: string): void {
     if (address !== this.#parts.servers.target) return;
-    for (const sent of this.#stranded.takeAllBut(address)) {
-      if (!isCurrent(sent.attempt)) continue;
-      const message = `no response from ${sent.address} before the client switched to ${address}`;
-      this.#respond(sent, this.#failed(sent, new ChannelError('RAFT_TIMEOUT', message, 'maybe')));
+    for (const sent of this.#stranded.takeAllBut(address)) this.#release(sent);
+  }
+
+  /**
+   * Ends an attempt at a server that the client has left, so that its call continues at the new one. A write without a
+   * session keeps waiting once it is sent, because only that server can tell its outcome.
+   */
+  #release(sent: SentAttempt): void {
+    const { attempt, address, handshake, isProbing } = sent;
+    if (!isCurrent(attempt)) return;
+    if (handshake?.channel.isConnected === false) {
+      sent.isWithdrawn = true;
+      handshake.withdrawal.abort(undefined);
+    } else if (isProbing || attempt.call.isRetrySafe) {
+      const message = `no response from ${address} before the client switched to ${this.#parts.servers.target}`;
+      this.#respond(sent, this.#failed(sent, new ChannelError('RAFT_TIMEOUT', message, isProbing ? 'no' : 'maybe')));
     }
   }
 
@@ -211,7 +228,8 @@ export class ConnectionStage {
     const awaitsNode = slot !== undefined && channel.isInProcess === true;
     const payload = request.encode(header);
     const withdrawal = channel.isConnected === false ? new LinkedController(call.limits.signal) : undefined;
-    const response = channel.request(payload, {
+    if (withdrawal !== undefined) sent.handshake = { channel, withdrawal };
+    return channel.request(payload, {
       timeoutMs: awaitsNode ? leftMs : Math.min(attempt.timeoutMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
@@ -219,30 +237,6 @@ export class ConnectionStage {
       signal: withdrawal?.signal ?? call.limits.signal,
       onLateAnswer: onLateAnswer && ((bytes) => onLateAnswer(decodeServerResponse(protocol, bytes, address, request))),
     });
-    if (withdrawal !== undefined) void this.#withdrawIfStuck(sent, channel, response, withdrawal);
-    return response;
-  }
-
-  /** Aborts a request that is still waiting for the handshake when the client has moved to another server. */
-  async #withdrawIfStuck(
-    sent: SentAttempt,
-    channel: ServerChannel,
-    response: Promise<unknown>,
-    withdrawal: LinkedController,
-  ): Promise<void> {
-    const { servers, lifetime } = this.#parts;
-    let isSettled = false;
-    const settle = (): void => {
-      isSettled = true;
-      withdrawal.unlink();
-    };
-    response.then(settle, settle);
-    do {
-      await this.#probes.raceHandshake(sent.address, channel);
-      if (isSettled || channel.isConnected !== false || lifetime.isClosed) return;
-    } while (servers.target === sent.address);
-    sent.isWithdrawn = true;
-    withdrawal.abort(undefined);
   }
 
   /** Sends a filler for each failed command just before `slot`. See `Protocol.filler`. */
@@ -260,11 +254,13 @@ export class ConnectionStage {
     const { attempt, address } = sent;
     const { call } = attempt;
     const { signal } = call.limits;
+    sent.isProbing = true;
     try {
-      await this.#probes.reach(address, { timeoutMs: attempt.timeoutMs, signal });
+      await this.#search.reach(address, { timeoutMs: attempt.timeoutMs, signal });
     } catch (error) {
       throw unusable(address, error);
     }
+    sent.isProbing = false;
     // A call that a late response has ended no longer has a sequence number, and would be applied again.
     if (!isCurrent(attempt) || lifetime.isClosed) {
       throw new ChannelError('RAFT_CHANNEL_LOST', 'the attempt was abandoned', 'no');

@@ -123,7 +123,8 @@ export class QueryFeed {
   #request(waitMs: number): PreparedRequest<'subscribe'> {
     const subscribe = { query: this.#query, cursor: this.#cursor, restart: this.#isStarting, waitMs };
     const attemptMs = waitMs + this.#host.dispatcher.options.timeoutMs;
-    return { type: 'subscribe', kind: 'read', encode: protoRequest({ subscribe }), attemptMs, cancelsOnTimeout: true };
+    const encode = protoRequest({ subscribe });
+    return { type: 'subscribe', kind: 'read', encode, attemptMs, cancelsOnTimeout: true, isLongPoll: waitMs > 0 };
   }
 
   #publish(answer: Uint8Array | null | undefined): void {

@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { watch } from '../support/outcome.js';
+import { virtualCluster } from '../support/virtual-cluster.js';
+
+const ids = ['1', '2', '3'];
+
+async function setUp() {
+  const cluster = await virtualCluster();
+  const leader = cluster.leaderId();
+  const { client, sent } = cluster.connect({ peers: [leader, ...ids], refreshMs: 0 });
+  await cluster.run(client.set('key', 'old'));
+  const statusRequests = (): number => sent.filter(({ status }) => status).length;
+  return { cluster, leader, client, sent, statusRequests };
+}
+
+describe('a client whose leader goes silent', () => {
+  it('waits at the other servers without polling, and continues as soon as one is elected', async () => {
+    const { cluster, leader, client, statusRequests } = await setUp();
+    const changes = watch(client.watch({ key: 'key' })[Symbol.asyncIterator]().next());
+    await cluster.advance(10);
+    let isElectionBlocked = true;
+    cluster.network.cut('client-0', leader);
+    cluster.network.block(({ from, to }) =>
+      isElectionBlocked ? ids.includes(from) && ids.includes(to) : from === leader || to === leader,
+    );
+    const calls = watch(Promise.all([client.set('key', 'new'), client.get('key')]));
+    await cluster.advance(550);
+    const before = statusRequests();
+    await cluster.advance(500);
+    expect([calls.settled, statusRequests()]).toEqual([false, before]);
+
+    isElectionBlocked = false;
+    const { client: observer } = cluster.connect();
+    const others = ids.filter((id) => id !== leader);
+    const hasLeader = async (): Promise<boolean> =>
+      (await cluster.run(Promise.all(others.map((id) => observer.status(id))))).some(({ role }) => role === 'leader');
+    while (!(await hasLeader())) await cluster.advance(5);
+    await cluster.advance(10);
+    expect([calls.code, changes.code]).toEqual(['done', 'done']);
+  });
+});
+
+it('a client does not check a server that holds its watches and lock waits', async () => {
+  const { cluster, client, statusRequests } = await setUp();
+  await cluster.run(client.lock('lock'));
+  watch(client.lock('lock'));
+  watch(client.watch({ key: 'key' })[Symbol.asyncIterator]().next());
+  await cluster.advance(3000);
+  expect(statusRequests()).toBe(0);
+});

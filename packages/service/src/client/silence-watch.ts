@@ -1,0 +1,106 @@
+import type { Address, Timer } from '@raft/core';
+import type { Lifetime } from './lifetime.js';
+import type { ServerSearch } from './server-search.js';
+import type { Servers } from './servers.js';
+
+/** The attempts in flight at one server. */
+interface Waiting<Sent> {
+  readonly address: Address;
+  readonly attempts: Set<Sent>;
+  /** How many of the attempts are not long polls. */
+  calls: number;
+  /** When the server began to owe a response. Undefined if it owes none, or has passed a check since. */
+  since: number | undefined;
+  timer: Timer | undefined;
+  check: AbortController | undefined;
+}
+
+/**
+ * Notices that a server has gone silent, long before its attempts time out. A paused process, a lost machine and the
+ * address of a deleted container all leave their connections open.
+ *
+ * A server holds a long poll on purpose, and a check for each would double the load of idle watches. Long polls therefore
+ * count only until the client has reached the server, but they leave with the other attempts.
+ */
+export class SilenceWatch<Sent> {
+  readonly #servers: Servers;
+  readonly #lifetime: Lifetime;
+  readonly #search: ServerSearch;
+  readonly #release: (sent: Sent) => void;
+  readonly #waiting = new Map<Address, Waiting<Sent>>();
+
+  /** `release` receives each attempt at a silent server that the client has left, oldest first. */
+  constructor(servers: Servers, lifetime: Lifetime, search: ServerSearch, release: (sent: Sent) => void) {
+    this.#servers = servers;
+    this.#lifetime = lifetime;
+    this.#search = search;
+    this.#release = release;
+  }
+
+  /** Call this when an attempt starts. */
+  add(address: Address, sent: Sent, isLongPoll: boolean): void {
+    if (this.#servers.count === 1 && !this.#servers.canLookUp) return;
+    let waiting = this.#waiting.get(address);
+    if (waiting === undefined) {
+      waiting = { address, attempts: new Set(), calls: 0, since: undefined, timer: undefined, check: undefined };
+      this.#waiting.set(address, waiting);
+    }
+    waiting.attempts.add(sent);
+    if (!isLongPoll) waiting.calls++;
+    if (isLongPoll && this.#servers.isReached(address)) return;
+    waiting.since ??= this.#lifetime.clock.now();
+    this.#schedule(waiting);
+  }
+
+  /** Call this when an attempt ends. */
+  delete(address: Address, sent: Sent, isLongPoll: boolean, hasResponse: boolean): void {
+    const waiting = this.#waiting.get(address);
+    if (waiting?.attempts.delete(sent) !== true) return;
+    if (!isLongPoll) waiting.calls--;
+    if (waiting.attempts.size === 0) this.#waiting.delete(address);
+    if (!this.#isOwed(waiting)) return stop(waiting);
+    if (!hasResponse) return;
+    waiting.check?.abort();
+    waiting.check = undefined;
+    waiting.since = this.#lifetime.clock.now();
+    this.#schedule(waiting);
+  }
+
+  #isOwed({ address, attempts, calls }: Waiting<Sent>): boolean {
+    return calls > 0 || (attempts.size > 0 && !this.#servers.isReached(address));
+  }
+
+  /** A response does not reset the timer, so a busy client sets it only a few times per second. */
+  #schedule(waiting: Waiting<Sent>): void {
+    const lifetime = this.#lifetime;
+    const { since, timer, check } = waiting;
+    if (since === undefined || timer !== undefined || check !== undefined || lifetime.isClosed) return;
+    const at = since + this.#search.silenceMs;
+    if (at <= lifetime.clock.now()) return void this.#check(waiting);
+    waiting.timer = lifetime.wakeAt(at, undefined, () => {
+      waiting.timer = undefined;
+      this.#schedule(waiting);
+    });
+  }
+
+  async #check(waiting: Waiting<Sent>): Promise<void> {
+    if (!this.#isOwed(waiting)) return stop(waiting);
+    const check = (waiting.check = new AbortController());
+    const verdict = await this.#search.check(waiting.address, check.signal);
+    if (check.signal.aborted) return;
+    stop(waiting);
+    if (verdict === 'left') {
+      this.#waiting.delete(waiting.address);
+      for (const sent of waiting.attempts) this.#release(sent);
+    } else if (verdict === 'unknown') {
+      waiting.since = this.#lifetime.clock.now();
+      this.#schedule(waiting);
+    }
+  }
+}
+
+function stop(waiting: Waiting<unknown>): void {
+  waiting.timer?.cancel();
+  waiting.check?.abort();
+  waiting.since = waiting.timer = waiting.check = undefined;
+}
