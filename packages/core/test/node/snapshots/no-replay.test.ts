@@ -204,3 +204,43 @@ test('members apply the last command in their logs if the whole cluster stops ri
   for (const { snapshotIndex, lastIndex } of nodes.map((node) => node.status()))
     if (lastIndex >= appliedIndex) expect(snapshotIndex).toBeGreaterThanOrEqual(appliedIndex);
 });
+
+test('a successor that is stopped during its election applies the committed commands first', async () => {
+  const { transport } = memoryNetwork();
+  const bootstrap = { 1: 'a', 2: 'b', 3: 'c' };
+  const gates = new Map<string, Promise<void>>();
+  const nodes = await Promise.all(
+    ['1', '2', '3'].map((id) => {
+      const inner = shops.defineStateMachine(() => 1);
+      const apply = async (entries: never) => (await gates.get(id), inner.apply(entries));
+      return startNode({
+        id,
+        bootstrap,
+        transport,
+        storage: tappedStorage(),
+        stateMachine: { ...inner, apply },
+        logger() {},
+      });
+    }),
+  );
+  await Promise.all(nodes.map((node) => node.barrier({ timeoutMs: 20_000 })));
+  const leader = nodes.find((node) => node.status().role === 'leader')!;
+  const followers = nodes.filter((node) => node !== leader);
+  let open = (): void => {};
+  const gate = new Promise<void>((resolve) => (open = resolve));
+  for (const { id } of followers) gates.set(id, gate);
+  for (let count = 0; count < 3; count++) await leader.propose(['order']);
+  const { appliedIndex } = leader.status();
+  const stopped = new Promise<number>((resolve) => {
+    for (const node of followers)
+      node.on('role', ({ role }) => {
+        if (role !== 'candidate') return;
+        resolve(node.stop().then(() => node.status().snapshotIndex));
+        open();
+      });
+  });
+  await leader.stop();
+  const snapshotIndex = await stopped;
+  await Promise.all(nodes.map((node) => node.stop()));
+  expect(snapshotIndex).toBeGreaterThanOrEqual(appliedIndex);
+});
