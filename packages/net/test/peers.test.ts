@@ -83,6 +83,16 @@ beforeEach(() => {
   });
 });
 
+test('a member is reported as up again when only its inbound connection was replaced', () => {
+  peers.setPeers('g', at(['2', 'two:2']));
+  links[0]!.open();
+  peers.connected('2', 'two:2');
+  expect(up).toEqual(['2']);
+  peers.disconnected('2');
+  peers.connected('2', 'two:2');
+  expect(up).toEqual(['2', '2']);
+});
+
 describe('a flapping peer', () => {
   const flap = (times: number, openMs: number): void => {
     for (let i = 0; i < times; i++) {

@@ -26,6 +26,8 @@ export interface Endpoint {
   peerDown(peer: NodeId): void;
   /** Notifies all groups that a peer is reachable. */
   peerUp(peer: NodeId): void;
+  /** Calls `done` once this transport's messages to the peer have arrived. */
+  drain(peer: NodeId, done: () => void): void;
   /** Delivers a client's call. `lost` runs if the transport is closed before `release`. */
   call(call: Call, lost: () => void): void;
   release(lost: () => void): void;

@@ -5,6 +5,8 @@ import type { Faults } from './faults.js';
 /** Carries the messages of one group from one node to another, in order unless a fault reorders them. */
 export interface Link {
   send(message: Message): void;
+  /** Calls `done` once no message is in flight, which may be immediately. Call it after the last `send`. */
+  drain(done: () => void): void;
 }
 
 export interface LinkOptions {
@@ -33,6 +35,7 @@ export function createLink(options: LinkOptions): Link {
   /** The latest arrival time scheduled so far. A message that is not reordered never arrives earlier than this. */
   let lastAt = 0;
   let queuedBytes = 0;
+  let onDrained: (() => void) | undefined;
 
   function send(message: Message): void {
     const bytes = messageBytes(message);
@@ -93,7 +96,14 @@ export function createLink(options: LinkOptions): Link {
     if (messages.length === 0) return;
     for (const message of messages) queuedBytes -= messageBytes(message);
     deliver(messages);
+    if (onDrained !== undefined) drain(onDrained);
   }
 
-  return { send };
+  function drain(done: () => void): void {
+    const isEmpty = ready.length + delayed.length === 0;
+    onDrained = isEmpty ? undefined : done;
+    if (isEmpty) done();
+  }
+
+  return { send, drain };
 }

@@ -31,7 +31,8 @@ export type Block = (message: Message, group: GroupId) => boolean;
  * accumulate until they are healed, and survive node restarts.
  *
  * A receiver's `peerDown` is called when a peer is closed or cut off, even in only one direction, and `peerUp` when a
- * peer is started or reconnected. Both calls are deferred until after the current event-loop iteration.
+ * peer is started or reconnected. Both calls are deferred until after the current event-loop iteration. A closed peer's
+ * last messages arrive before its `peerDown`.
  */
 export interface MemoryNetwork {
   /**
@@ -135,8 +136,20 @@ export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork
     const before = links();
     change();
     const after = links();
-    for (const [pair, [a, b]] of before) if (!after.has(pair)) hub.clock.defer(() => a.peerDown(b.nodeId));
+    for (const [pair, [a, b]] of before) if (!after.has(pair)) reportLoss(a, b);
     for (const [pair, [a, b]] of after) if (!before.has(pair)) hub.clock.defer(() => a.peerUp(b.nodeId));
+  }
+
+  /** A cut drops the messages in flight. Those of a closed transport still arrive, and precede the report as in TCP. */
+  function reportLoss(to: Endpoint, peer: Endpoint): void {
+    const { nodeId } = peer;
+    if (hub.endpoints.get(nodeId) === peer) return hub.clock.defer(() => to.peerDown(nodeId));
+    peer.drain(to.nodeId, () => {
+      hub.clock.defer(() => to.peerDown(nodeId));
+      // The peer may have restarted in the meantime, and the last report must be true.
+      const successor = hub.endpoints.get(nodeId);
+      if (successor !== undefined && linked(to, successor)) hub.clock.defer(() => to.peerUp(nodeId));
+    });
   }
 
   function isBlocked(message: Message, group: GroupId): boolean {

@@ -34,6 +34,12 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
     peerUp(peer) {
       for (const receiver of receivers.values()) receiver.peerUp?.(peer);
     },
+    drain(peer, done) {
+      const pending = [...(links.get(peer)?.values() ?? [])];
+      let count = pending.length;
+      if (count === 0) return done();
+      for (const each of pending) each.drain(() => void (--count === 0 && done()));
+    },
     call(call, lost) {
       if (onCall === undefined) return call.fail(`node ${nodeId} does not serve clients`);
       calls.add(lost);

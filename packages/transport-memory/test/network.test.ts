@@ -298,6 +298,26 @@ describe('a node that becomes unreachable', () => {
     expect(back()).toEqual(['2:1', '3:1']);
   });
 
+  test.each([false, true])('is reported after the last message of a closed node (restarted: %s)', async (restarts) => {
+    const { clock, network, nodes, send } = setting({ faults: { delayMs: { min: 5, max: 5 } } });
+    const events: string[] = [];
+    clock.advanceSync(1);
+    nodes['2']?.transport.detach('g');
+    nodes['2']?.transport.attach('g', {
+      receive: (messages) => void events.push(...messages.map(({ term }) => `message ${term}`)),
+      peerDown: () => void events.push('down'),
+      peerUp: () => void events.push('up'),
+    });
+    send('1', '2', 1);
+    clock.advanceSync(1);
+    send('1', '2', 2);
+    await nodes['1']?.transport.close();
+    if (restarts) await network.transport({ nodeId: '1' }).start();
+    clock.advanceSync(20);
+    const last = ['message 1', 'message 2', 'down'];
+    expect(events).toEqual(restarts ? ['up', ...last, 'up'] : last);
+  });
+
   test('is reported to every group', () => {
     const world = setting();
     const other: string[] = [];

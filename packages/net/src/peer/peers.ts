@@ -20,6 +20,8 @@ export class Peers {
   readonly #foundAt = new Map<NodeId, Address | undefined>();
   /** The groups that know which peers are expected to be unreachable. */
   readonly #absences = new Map<GroupId, (peer: NodeId) => boolean>();
+  /** Members whose inbound connection has closed. */
+  readonly #lost = new WeakSet<Peer>();
   /** Removed peers whose connections are still closing. */
   readonly #closing = new Set<Peer>();
   /** Closes unused connections to peers that are in no membership. */
@@ -86,6 +88,8 @@ export class Peers {
     const reported = this.#selfReported.get(id);
     if (peer?.groups.size === 0 && reported !== undefined) peer.move(reported);
     peer?.setSelfReported(reported);
+    // The loss of an inbound connection is reported too. If the outbound one has stayed open, nothing else would correct that.
+    if (peer?.stats.connected === true && this.#lost.delete(peer)) this.#context.up(id);
   }
 
   /** Call when a connection reported to {@link connected} closes. */
@@ -95,6 +99,7 @@ export class Peers {
     this.#foundAt.delete(id);
     const peer = this.#peers.get(id);
     if (peer?.groups.size === 0) this.#retire(peer);
+    else if (peer !== undefined) this.#lost.add(peer);
   }
 
   /** Counts received messages and bytes. */
