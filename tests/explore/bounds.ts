@@ -11,6 +11,8 @@ export const boundNames = [
   'clockSteps',
   'writes',
   'reads',
+  // A leader that has not needed its lease so far gets a lease read. Without this bound, the first leader has had one.
+  'leaseReads',
   'changes',
   'transfers',
   'snapshots',
@@ -18,7 +20,7 @@ export const boundNames = [
   'crashes',
   'lostDisks',
   'fullDisks',
-  // The transport tells a follower that its leader has disconnected.
+  // The transport tells a follower that its leader has disconnected, whether or not that is true.
   'disconnects',
   // Single messages that are lost. In addition, any set of nodes may be unreachable during any event.
   'losses',

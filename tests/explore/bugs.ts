@@ -138,7 +138,19 @@ export const bugs = {
   'a voter forgets its promise to the leader': {
     violates: 'one lease holder',
     file: 'election.ts',
-    replace: ' || now - leaderContactAt < timeoutMs',
+    replace: ' || (!isLeaderLost && isRecent(state, leaderContactAt))',
+    with: '',
+  },
+  'a closed connection releases a voter from its promise': {
+    violates: 'one lease holder',
+    file: 'extensions/lost-leader.ts',
+    replace: 'isBoundByPromise(state) || ',
+    with: '',
+  },
+  'a round that asks for no promise earns a lease': {
+    violates: 'one lease holder',
+    file: 'lease.ts',
+    replace: 'if (message.round < leader.firstLeaseRound) return;',
     with: '',
   },
   'the leader of three voters continues alone': {

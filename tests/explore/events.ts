@@ -79,6 +79,13 @@ export const read = (committedIndex: number): Event => ({
   run: ({ now, raft }) => raft.read(committedIndex, 'linearizable', now),
 });
 
+export const leaseRead: Event = {
+  label: 'starts its first lease read',
+  bound: 'leaseReads',
+  isPossible: ({ state }) => state.leader?.firstLeaseRound === Infinity,
+  run: ({ now, raft }) => raft.read(0, 'lease', now),
+};
+
 const snapshot: Event = {
   label: 'takes a snapshot',
   bound: 'snapshots',
@@ -141,6 +148,17 @@ export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
     run: ({ now, raft }) => raft.transferLeadership(target, now),
   }));
   const timers = [timeout, quorumTimeout, heartbeat, diskRetry];
-  const all = [write, ...membership, ...transfers, snapshot, ...timers, crash, lostDisk, fullDisk, disconnect];
+  const all = [
+    write,
+    leaseRead,
+    ...membership,
+    ...transfers,
+    snapshot,
+    ...timers,
+    crash,
+    lostDisk,
+    fullDisk,
+    disconnect,
+  ];
   return all.filter(({ bound = 'fullDisks' }) => bounds[bound] !== undefined);
 }

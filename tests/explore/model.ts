@@ -1,6 +1,6 @@
 import { Budget } from './bounds.js';
 import type { BoundName } from './bounds.js';
-import { clockStep, crash, eventsOf, fullDisk, heartbeat, lostDisk, read, timeout } from './events.js';
+import { clockStep, crash, eventsOf, fullDisk, heartbeat, leaseRead, lostDisk, read, timeout } from './events.js';
 import type { Event } from './events.js';
 import type { History, Properties } from './properties.js';
 import { settle } from './recovery.js';
@@ -179,7 +179,9 @@ function initialServers(setup: Setup): Server[] {
     settle(servers);
   }
   if (startsEmpty === true) return servers;
-  for (const event of [timeout, timeout, heartbeat, heartbeat]) {
+  const { clockSteps, leaseReads } = setup.scenario.bounds;
+  const startsWithLease = clockSteps !== undefined && leaseReads === undefined;
+  for (const event of [timeout, timeout, ...(startsWithLease ? [leaseRead] : []), heartbeat, heartbeat]) {
     event.run(servers[0]!);
     settle(servers);
   }

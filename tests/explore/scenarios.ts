@@ -196,6 +196,19 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { clockSteps: 4, timeouts: 1 },
     bug: 'a transfer keeps the lease',
   },
+  'early-election': {
+    voters,
+    bounds: { clockSteps: 1, disconnects: 2, leaseReads: 1, timeouts: 1, delays: 1 },
+    only: { leaseReads: [1], timeouts: [2] },
+    deep: { heartbeats: 1, crashes: 1 },
+    bug: 'a round that asks for no promise earns a lease',
+  },
+  'lease-disconnect': {
+    voters,
+    bounds: { clockSteps: 2, disconnects: 2, heartbeats: 1, timeouts: 1 },
+    deep: { crashes: 1, losses: 1 },
+    bug: 'a closed connection releases a voter from its promise',
+  },
   'two-voters': {
     voters: ['1', '2'],
     learners: ['3'],

@@ -113,9 +113,10 @@ export interface Receiver {
   /** Takes messages that arrived together from one sender, in order. Must not throw. */
   receive(messages: readonly Message[]): void;
   /**
-   * Reports that a peer is unreachable because its connection broke or went silent. This is the only way a quiescent
-   * group detects a failure, since it expects no messages. Called for every group and every previously connected peer,
-   * possibly more than once. Must not throw.
+   * Reports that a peer is unreachable because its connection broke or went silent. Followers then replace a crashed
+   * leader early, and it is the only way a quiescent group detects a failure. A false report is safe. Called after the
+   * connection's last message, for every group and every previously connected peer, possibly more than once.
+   * Must not throw.
    */
   peerDown?(peer: NodeId): void;
   /**

@@ -556,6 +556,9 @@ export namespace raft {
             /** AppendEntries memberVersions. */
             memberVersions: raft.v1.MemberVersion.$Properties[];
 
+            /** AppendEntries needsNoLease. */
+            needsNoLease: boolean;
+
             /**
              * Encodes the specified AppendEntries message. Does not implicitly {@link raft.v1.AppendEntries.verify|verify} messages.
              * @param message AppendEntries message or plain object to encode
@@ -603,6 +606,9 @@ export namespace raft {
 
                 /** AppendEntries memberVersions */
                 memberVersions?: (raft.v1.MemberVersion.$Properties[]|null);
+
+                /** AppendEntries needsNoLease */
+                needsNoLease?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -787,6 +787,7 @@ export const raft = $root.raft = (() => {
             AppendEntries.prototype.quiesce = false;
             AppendEntries.prototype.recordedStoreId = null;
             AppendEntries.prototype.memberVersions = $util.emptyArray;
+            AppendEntries.prototype.needsNoLease = false;
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(AppendEntries.prototype, "_recordedStoreId", ["recordedStoreId"]);
@@ -812,6 +813,8 @@ export const raft = $root.raft = (() => {
                 if (message.memberVersions != null && message.memberVersions.length)
                     for (let i = 0; i < message.memberVersions.length; ++i)
                         $root.raft.v1.MemberVersion.encode(message.memberVersions[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.needsNoLease != null && $hasOwn.call(message, "needsNoLease") && message.needsNoLease !== false)
+                    writer.uint32(72).bool(message.needsNoLease);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -905,6 +908,15 @@ export const raft = $root.raft = (() => {
                             if (!(message.memberVersions && message.memberVersions.length))
                                 message.memberVersions = [];
                             message.memberVersions.push($root.raft.v1.MemberVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.needsNoLease = value;
+                            else
+                                delete message.needsNoLease;
                             continue;
                         }
                     }

@@ -59,6 +59,12 @@ export class RaftStatus {
     return this.state.leaderId;
   }
 
+  /** Whether the connection to the known leader has closed, and the leader has not been heard from since. */
+  get isLeaderDisconnected(): boolean {
+    const { leaderId, quiescence } = this.state;
+    return leaderId !== undefined && quiescence.unreachable.has(leaderId);
+  }
+
   /** When a leader last made contact, in milliseconds. Meaningful only on a follower that knows its leader. */
   get leaderContactAt(): number {
     return this.state.leaderContactAt;

@@ -68,7 +68,8 @@ describe('an idle group', () => {
     const cluster = quiescent();
     cluster.crash('1');
     cluster.pass(10 * ELECTION_MS.max);
-    for (const id of ['2', '3']) cluster.call(id, (raft, now) => raft.peerDown('1', now));
+    // A transport reports the inbound and the outbound connection separately.
+    for (const id of ['2', '2', '3']) cluster.call(id, (raft, now) => raft.peerDown('1', now));
     expect(cluster.raft('2').deadline).toBeGreaterThanOrEqual(cluster.now + ELECTION_MS.min);
     cluster.timeout('2');
     cluster.settle();

@@ -130,11 +130,13 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
     cluster = testCluster();
     const leader = await cluster.elect();
     await write(leader, 1, 10);
+    cluster.network.isolate('3');
     const again = await cluster.recreate('3');
     await again.node.start();
     await cluster.clock.settle();
     // The node applies the entries up to its stored commit index before it hears from a leader.
     expect(applied(again)).toEqual(Array.from({ length: 9 }, (_, i) => i + firstIndex));
+    cluster.network.heal();
     await write(leader, 11, 12);
     await cluster.clock.advance(200);
     expect(applied(again)).toEqual(Array.from({ length: 12 }, (_, i) => i + firstIndex));

@@ -108,7 +108,7 @@ test('followers wait for the new election timeout', async () => {
   const leader = await cluster.elect();
   for (const { node } of cluster.members) node.configure({ electionTimeoutMs: { min: 5000, max: 6000 } });
   const { term } = leader.node.status();
-  cluster.network.isolate(leader.id);
+  cluster.network.block(({ from }) => from === leader.id);
   await cluster.clock.advance(4900);
   expect(cluster.member('2').node.status()).toMatchObject({ role: 'follower', term });
   await cluster.clock.advance(4000);

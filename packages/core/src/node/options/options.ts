@@ -74,13 +74,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * Milliseconds without a leader before a node starts an election, chosen randomly from [min, max) for each term.
    * `min` must be at least twice `heartbeatIntervalMs`.
-   * @defaultValue 500 to 1000: well above a round trip, an fsync or a GC pause (paper, section 5.6), while failover
-   * takes about a second.
+   * @defaultValue 500 to 1000: well above a round trip, an fsync or a GC pause (paper, section 5.6), while a silent leader
+   * is replaced within a second. A crashed leader is replaced after 10 to 15% of `min`, unless it has used its lease.
    */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number } | undefined;
   /**
    * Whether a node runs a pre-vote before starting an election in a new term (thesis, section 9.6).
-   * @defaultValue true: a partitioned node does not disrupt a healthy leader when it rejoins.
+   * @defaultValue true: a partitioned node does not disrupt a healthy leader when it rejoins, and a crashed leader is
+   * replaced without waiting for an election timeout.
    */
   readonly preVote?: boolean | undefined;
   /**

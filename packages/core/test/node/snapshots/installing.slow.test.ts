@@ -432,6 +432,7 @@ test('a node with a corrupt snapshot fetches one from another replica and keeps 
   const leader = await cluster.elect();
   await propose(leader, named(0, 25));
   await cluster.clock.advance(100);
+  cluster.network.isolate('3');
   const again = await cluster.recreate('3');
   const { lastIndex } = leader.node.status();
   corrupt(again.storage);
@@ -444,6 +445,7 @@ test('a node with a corrupt snapshot fetches one from another replica and keeps 
     0,
     lastIndex,
   ]);
+  cluster.network.heal();
   await cluster.clock.advance(2000);
   expect(texts(again)).toEqual(named(0, 25));
   expect(early.value?.length).toBeGreaterThan(10);

@@ -42,7 +42,7 @@ export function disagreement(
  * no longer knows its storage, so the member treats its own cluster as a foreign one and must be wiped
  * (docs/operations/upgrading-previews.md).
  */
-function isTakenForForeign(id: NodeId, member: Raft, leader: Raft): boolean {
+export function isTakenForForeign(id: NodeId, member: Raft, leader: Raft): boolean {
   const isUnrecorded = leader.configuration.stores[id] === undefined;
   const isNamed = member.clusterUuid !== '' || leader.clusterUuid === '';
   return !isNamed && isUnrecorded && member.configuration.stores[id] !== undefined;

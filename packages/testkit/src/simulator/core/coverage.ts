@@ -31,6 +31,7 @@ const situations = [
   'restartsWhileQuiescent',
   'leadersLeftForDisk',
   'lateTurns',
+  'falseReports',
 ] as const;
 
 export class CoreCoverage extends SituationCounter<(typeof situations)[number]> {

@@ -164,7 +164,9 @@ export class Network extends Links<NetworkProfile> {
    * after a timeout.
    */
   ended(id: NodeId): void {
-    this.agenda.after(this.rng.between(0, this.profile.silenceMs), () => this.#loseAll(id));
+    const { delayMs, silenceMs } = this.profile;
+    const afterMs = this.rng.chance(0.5) ? delayMs.max : this.rng.between(0, silenceMs);
+    this.agenda.after(afterMs, () => this.#loseAll(id));
   }
 
   /** Handles a process pause. If it lasts long enough, peers detect it through a timeout. */

@@ -120,6 +120,14 @@ export const faultTable: FaultTable<NodeScene> = {
     for (const [from, to] of links) scene.network.breakConnection(from, to);
     return { description: `break ${links.map((link) => link.join('->')).join(' ')}`, undo: () => {} };
   },
+  /** Closes the connections of a live leader, as a proxy does. Half of the time, new ones are refused too. */
+  disconnectLeader(scene, rng) {
+    const { leader, members, network } = scene;
+    if (leader === undefined) return undefined;
+    const cut = rng.chance(0.5) ? isolate(scene, leader.id) : undefined;
+    for (const { id } of members) if (id !== leader.id) network.breakConnection(leader.id, id);
+    return { description: `${cut ? 'refuse' : 'reset'} the connections of ${leader.id}`, undo: () => cut?.undo() };
+  },
 };
 
 export const faultNames: readonly string[] = Object.keys(faultTable);
