@@ -6,8 +6,9 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { memoryStorage } from '../../storage-memory/src/index.js';
 import { memoryNetwork } from '../../transport-memory/src/index.js';
+import { CampaignRequest } from '../src/concurrency/schema.js';
 import type { EtcdServer } from '../src/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
+import { LeaseRequest, WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
 import { Client, frame, post, serve } from './port-support.js';
 
 type Member = KvNode & { start(): Promise<void>; stop(): Promise<void> };
@@ -182,6 +183,17 @@ describe('methods and health checks', () => {
     const open = client.open('Watch/Watch', { hasleader: 'true' });
     open.stream.write(watch);
     await once(open.stream, 'data');
+    const keepAlive = client.open('Lease/LeaseKeepAlive', { hasleader: 'true' });
+    keepAlive.stream.write(frame(LeaseRequest, { id: 1 }));
+    await once(keepAlive.stream, 'data');
+    const lock = async () => post(server, '/v3/lock/lock', { name: k }, { headers: { hasleader: 'true' } });
+    const holder = (await lock()).body;
+    const waiter = lock();
+    const queue = { key: k, range_end: 'bA==' };
+    await expect.poll(async () => (await post(server, '/v3/kv/range', queue)).body['count']).toBe('3');
+    const observe = client.open('', { ':path': '/v3electionpb.Election/Observe', hasleader: 'true' });
+    observe.stream.write(frame(CampaignRequest, { name: key }));
+    await once(observe.stream, 'data');
     cluster.network.isolate('3');
     await expect.poll(() => cluster.member.status().leaderId).toBeUndefined();
     expect((await post(server, '/v3/maintenance/status')).body).toMatchObject({ errors: [noLeader.message] });
@@ -191,7 +203,11 @@ describe('methods and health checks', () => {
     late.stream.on('data', onData).write(watch);
     expect(await late.outcome).toEqual(noLeader);
     expect(onData).not.toHaveBeenCalled();
-    expect(await open.outcome).toEqual(noLeader);
+    for (const { outcome } of [open, keepAlive, observe]) expect(await outcome).toEqual(noLeader);
+    // As in etcd, a unary call needs the leader only at its start, so the waiter keeps its place.
+    cluster.network.heal();
+    await post(server, '/v3/lock/unlock', { key: holder['key'] });
+    expect(await waiter).toMatchObject({ status: 200 });
   });
 
   it('ends a stream that requires a leader on a learner that is cut off', async () => {

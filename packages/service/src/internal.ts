@@ -32,4 +32,4 @@ export { clusterResponseFrom, encodeError, encodeResponse } from './wire/respons
 export type { ClusterResponse, ErrorResponse, ResponseBody } from './wire/response.js';
 export { valueFormats } from './wire/values.js';
 export type { SeedingConnector, SingleServerConnector } from './client/servers.js';
-export { noLeaderError } from './server/node-role.js';
+export { HeldRequests } from './server/held-requests.js';

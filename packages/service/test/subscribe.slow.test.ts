@@ -2,7 +2,7 @@ import { defineStateMachine, seededRandom, startNode } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { virtualClock } from '../../../tests/support/virtual-clock.js';
 import { connect, type Grant, nodeService, type ServiceOptions } from '../src/index.js';
 import { watch } from './fakes/outcome.js';
@@ -10,7 +10,7 @@ import { watch } from './fakes/outcome.js';
 const peers = ['1', '2', '3'];
 
 /** Three nodes in virtual time. Node 3 leads, and the client starts at node 1. */
-async function setUp(options: ServiceOptions = {}) {
+async function setUp(options: ServiceOptions = {}, quiesce = false) {
   const counts = { requests: 0, queries: 0 };
   const machine = defineStateMachine({
     initial: { value: 0 },
@@ -34,6 +34,7 @@ async function setUp(options: ServiceOptions = {}) {
     startNode({
       id,
       clock,
+      quiesce,
       random: seededRandom(++seed),
       priority: id === '3' ? 1 : 0,
       bootstrap: { 1: '1', 2: '2', 3: '3' },
@@ -207,6 +208,29 @@ it('keeps idle subscriptions cheap with and without a leader', async () => {
   expect(calls).toBe(100);
 });
 
+it.each(['idle', 'starting'])('moves a subscription that is %s away from a learner that is cut off', async (state) => {
+  const { nodes, network, clock, set, view } = await setUp();
+  watch(nodes[2]!.changeMembership({ learners: ['1'] }));
+  await clock.until(() => nodes[0]!.status().role === 'learner', 'node 1 is a learner');
+  if (state === 'starting') network.isolate('1');
+  const seen = await view();
+  network.isolate('1');
+  await set(1);
+  await clock.advance(2600);
+  expect(seen.at(-1)).toBe(1);
+});
+
+it('sets no timers for a waiting poll while the group is quiescent', async () => {
+  const { clock, set, view } = await setUp({}, true);
+  const seen = await view();
+  await clock.advance(2000);
+  const setTimer = vi.spyOn(clock, 'setTimer');
+  await clock.advance(2000);
+  expect(setTimer).not.toHaveBeenCalled();
+  await set(1);
+  expect(seen).toEqual([0, 1]);
+});
+
 it('starts at most 64 subscriptions at a time, also after a failover', async () => {
   const { client, set, cost, lag, network, clock } = await setUp();
   let calls = 0;
@@ -215,7 +239,8 @@ it('starts at most 64 subscriptions at a time, also after a failover', async () 
   const catchUp = lag('2');
   await set(1);
   network.isolate('1');
-  expect((await cost(() => clock.advance(3000))).requests).toBe(64);
+  // The client also asks the lagging server for its status once, because none of the requests gets a response.
+  expect((await cost(() => clock.advance(3000))).requests).toBe(64 + 1);
   catchUp();
   await set(2);
   await clock.until(() => calls === 300, 'the results after the failover');

@@ -1,18 +1,16 @@
-import {
-  type CallOptions,
-  InvalidArgumentError,
-  type LogIndex,
-  NotLeaderError,
-  onAbort,
-  OverloadedError,
-} from '@raft/core';
+import { type CallOptions, InvalidArgumentError, type LogIndex, onAbort, OverloadedError } from '@raft/core';
 import { clockOf } from '@raft/core/internal';
+import { HeldRequests } from '@raft/service/internal';
 import { LeaseNotFoundError } from '../errors.js';
 import type { StoreAnswer } from '../types.js';
 import type { StoreNode } from './node.js';
 
 /** Maximum wait in milliseconds. Limits how long a request can outlive its client. */
 const maxWaitMs = 60_000;
+
+interface LockWaitOptions extends CallOptions {
+  readonly forward: boolean;
+}
 
 interface LockWait {
   resolve(holdsLock: boolean): void;
@@ -26,27 +24,32 @@ interface LockWait {
 export class LockWaits {
   readonly #node: StoreNode;
   readonly #maxWaiting: number;
+  readonly #held: HeldRequests;
   readonly #byLease = new Map<LogIndex, Set<LockWait>>();
   #size = 0;
   #isListening = false;
-  #hasLeader = false;
   /** The position of the next change to read from the store's `LockChanges`. */
   #nextChange = 0;
 
   constructor(node: StoreNode, maxWaiting: number) {
     this.#node = node;
     this.#maxWaiting = maxWaiting;
+    this.#held = HeldRequests.of(node);
   }
 
   /**
    * Resolves with true when the lease holds its lock, and with false after `waitMs`. Rejects with {@link
-   * LeaseNotFoundError}, {@link OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
+   * LeaseNotFoundError}, {@link OverloadedError}, `NotLeaderError`, or an error from the node's `read`.
    */
-  async wait(id: LogIndex, waitMs: number, { timeoutMs = maxWaitMs, signal }: CallOptions): Promise<boolean> {
+  async wait(
+    id: LogIndex,
+    waitMs: number,
+    { timeoutMs = maxWaitMs, signal, forward }: LockWaitOptions,
+  ): Promise<boolean> {
     const clock = clockOf(this.#node);
     const until = clock.now() + Math.min(waitMs, maxWaitMs, timeoutMs);
     this.#listen();
-    if (holdsLock(id, await this.#find(id, { timeoutMs, signal }))) return true;
+    if (holdsLock(id, await this.#find(id, { timeoutMs, signal, forward }))) return true;
     if (clock.now() >= until || signal?.aborted === true) return false;
     if (this.#size >= this.#maxWaiting) {
       throw new OverloadedError(`too many pending lock requests (the limit is ${this.#maxWaiting}); try again later`);
@@ -56,6 +59,7 @@ export class LockWaits {
     const giveUp = (): void => wait.resolve(false);
     const timer = clock.setTimer(until, giveUp);
     const stopListening = signal && onAbort(signal, giveUp);
+    const endHold = this.#held.hold(wait.reject);
     const waits = this.#byLease.get(id) ?? new Set();
     this.#byLease.set(id, waits.add(wait));
     this.#size++;
@@ -66,6 +70,7 @@ export class LockWaits {
     } finally {
       timer.cancel();
       stopListening?.();
+      endHold();
       this.#size--;
       waits.delete(wait);
       if (waits.size === 0) this.#byLease.delete(id);
@@ -76,30 +81,23 @@ export class LockWaits {
    * The applied state suffices if it has the lease: a lease that has acquired its lock keeps it until the lease ends, and
    * its client learns of that from its renewals. A node without a leader may never see the handoff, so it has to ask.
    */
-  async #find(id: LogIndex, options: CallOptions): Promise<StoreAnswer> {
+  async #find(id: LogIndex, { timeoutMs, ...options }: LockWaitOptions): Promise<StoreAnswer> {
     const query = { type: 'lease', id } as const;
-    const applied = await this.#node.read(query, { ...options, level: 'local' });
-    if (this.#hasLeader && (applied as StoreAnswer & { type: 'lease' }).lease !== undefined) return applied;
+    const applied = await this.#node.read(query, { timeoutMs, signal: options.signal, level: 'local' });
+    const { lease } = applied as StoreAnswer & { type: 'lease' };
+    if (lease !== undefined && this.#held.notFollowing() === undefined) return applied;
     // A follower may not have applied the grant yet. After this read, a lease that is missing locally has ended.
-    return this.#node.read(query, { ...options, level: 'linearizable' });
+    return this.#held.read(options, (signal) => this.#node.read(query, { timeoutMs, signal, level: 'linearizable' }));
   }
 
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;
-    this.#hasLeader = this.#node.status().leaderId !== undefined;
     const onChange = (): void => {
       if (this.#size > 0) void this.#checkChanged();
     };
     this.#node.on('applied', onChange);
     this.#node.on('snapshot', onChange);
-    // A node that is cut off would not see the handoff, and the lock would stay idle. Send its clients elsewhere.
-    const redirect = (): void => this.#rejectAll(new NotLeaderError(undefined, undefined));
-    this.#node.on('role', ({ leaderId }) => {
-      this.#hasLeader = leaderId !== undefined;
-      if (leaderId === undefined) redirect();
-    });
-    this.#node.on('removed', redirect);
   }
 
   async #checkChanged(): Promise<void> {

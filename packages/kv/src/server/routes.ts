@@ -1,7 +1,14 @@
 import { InvalidArgumentError, OverloadedError } from '@raft/core';
 import { checkObject, checkType, fromDecimal, wrongNumber } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { clusterRoutes, type Route, type RouteOptions, type Routes, ServiceContext } from '@raft/service/internal';
+import {
+  clusterRoutes,
+  HeldRequests,
+  type Route,
+  type RouteOptions,
+  type Routes,
+  ServiceContext,
+} from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import { HistoryGoneError } from '../errors.js';
 import { checkKeyBytes, checkStartKey, defaultMaxWatches, pollGroupBytes, resolveLimits } from '../limits.js';
@@ -49,7 +56,7 @@ export function kvRoutes(
   const writes = writeRoutes(node, context, limits, memory, delays, extension);
 
   async function watch(body: Uint8Array, routeOptions: RouteOptions): Promise<Body> {
-    const { timeoutMs, signal, call, caller } = routeOptions;
+    const { timeoutMs, signal, forward, call, caller } = routeOptions;
     const request = decodeMessage(kvV1.WatchRequest, body, 'watch request');
     const select = selectionOf(request);
     if (select !== undefined && 'key' in select) checkKeyBytes(select.key.length, limits);
@@ -60,11 +67,16 @@ export function kvRoutes(
       // This revision is ahead of the log. Waiting for it would silently skip all changes in between.
       context.role.checkHasLeader('linearizable');
       context.role.checkMember();
-      const answer = await node.read(nextRevision, { timeoutMs, signal, level: 'linearizable' });
+      const answer = await HeldRequests.of(node).read(routeOptions, (signal) =>
+        node.read(nextRevision, { timeoutMs, signal, level: 'linearizable' }),
+      );
       const { next } = answer as StoreAnswer & { type: 'changes' };
       if (!context.history.has(from - 1)) throw new HistoryGoneError(from, next);
     }
-    const changes = await watches.next({ select, from, waitMs, tag: tagOf(request) }, { timeoutMs, signal, call });
+    const changes = await watches.next(
+      { select, from, waitMs, tag: tagOf(request) },
+      { timeoutMs, signal, forward, call },
+    );
     // The watch may have waited for a minute, and its token may have been revoked since.
     context.access.check({ role: 'read' }, caller);
     const hasNews = from === 0 || changes.encoded !== undefined || changes.changes.length > 0;
@@ -80,7 +92,7 @@ export function kvRoutes(
     const waitMs = allowedWaitMs(requestedMs, routeOptions);
     const until = context.clock.now() + Math.min(waitMs, timeoutMs ?? waitMs);
     const holdsLock =
-      (await lockWaits.wait(lease, waitMs, { timeoutMs, signal })) &&
+      (await lockWaits.wait(lease, waitMs, { timeoutMs, signal, forward })) &&
       (await delays.hasEnded(lease, until - context.clock.now(), { signal }));
     // As for a watch, the token may have been revoked during the wait.
     context.access.check({ role: 'read' }, caller);

@@ -3,13 +3,12 @@ import {
   type CallOptions,
   type Clock,
   type LogIndex,
-  NotLeaderError,
   onAbort,
   OverloadedError,
   type Timer,
 } from '@raft/core';
-import { clockOf, membershipControlOf } from '@raft/core/internal';
-import { noLeaderError, ResponseThrottle } from '@raft/service/internal';
+import { clockOf } from '@raft/core/internal';
+import { HeldRequests, ResponseThrottle } from '@raft/service/internal';
 import { HistoryGoneError } from '../errors.js';
 import type { StoreAnswer, KvChanges, KvSelection } from '../types.js';
 import { GapCheck } from './gap-check.js';
@@ -49,6 +48,7 @@ const endsPerIteration = 512;
 interface WatchOptions extends CallOptions {
   /** The client's call. Its connection applies backpressure to responses. */
   readonly call?: Call | undefined;
+  readonly forward?: boolean | undefined;
 }
 
 interface WaitingWatch extends RespondingWatch {
@@ -66,6 +66,7 @@ export class Watches {
   readonly #node: StoreNode;
   readonly #maxWaiting: number;
   readonly #gaps: GapCheck;
+  readonly #held: HeldRequests;
   readonly #scans: WatchScans<WaitingWatch>;
   readonly #responses = new WatchResponses();
   /** Each ending watch has weight 1. A separate queue keeps them from waiting behind large responses. */
@@ -77,6 +78,7 @@ export class Watches {
   constructor(node: StoreNode, maxWaiting: number) {
     this.#node = node;
     this.#maxWaiting = maxWaiting;
+    this.#held = HeldRequests.of(node);
     this.#gaps = new GapCheck(node);
     this.#scans = new WatchScans(node, {
       found: (watch, next) => this.#respond(watch, next),
@@ -108,14 +110,19 @@ export class Watches {
 
   /**
    * Resolves with the next changes, or with none after `waitMs`. Rejects with {@link HistoryGoneError}, {@link
-   * OverloadedError}, {@link NotLeaderError}, or an error from the node's `read`.
+   * OverloadedError}, `NotLeaderError`, or an error from the node's `read`.
    */
-  async next({ select, from, waitMs, tag }: WatchRequest, { call, ...options }: WatchOptions): Promise<WatchResult> {
+  async next(
+    { select, from, waitMs, tag }: WatchRequest,
+    { call, forward, ...options }: WatchOptions,
+  ): Promise<WatchResult> {
     if (from === 0) {
-      const answer = await this.#node.read({ type: 'changes', select, from }, { ...options, level: 'linearizable' });
+      const answer = await this.#held.read({ signal: options.signal, forward }, (signal) =>
+        this.#node.read({ type: 'changes', select, from }, { ...options, signal, level: 'linearizable' }),
+      );
       return answer as StoreAnswer & { type: 'changes' };
     }
-    const error = this.#notFollowing();
+    const error = this.#held.notFollowing();
     if (error !== undefined) throw error;
     if (this.#size - this.#scans.liveCount >= this.#maxWaiting) throw this.#overloaded();
     const until = this.#clock.now() + Math.min(waitMs, maxWaitMs, options.timeoutMs ?? maxWaitMs);
@@ -143,7 +150,10 @@ export class Watches {
         // The client has stopped waiting and will not read the response.
         const abort = (): void => this.#end(watch, () => resolve({ changes: [], next: from }));
         const stopListening = signal && onAbort(signal, abort);
+        // A watch without a timer is still catching up, or already has its response.
+        const endHold = this.#held.hold((error) => watch.timer && this.#expire(watch, undefined, error));
         release = () => {
+          endHold();
           stopListening?.();
           this.#responses.release(watch);
         };
@@ -164,14 +174,6 @@ export class Watches {
     this.#ends.schedule(undefined, 1, () => abort.abort());
   }
 
-  /** Returns an error if this node is not receiving changes, since its watches would wait forever. */
-  #notFollowing(): Error | undefined {
-    const { leaderId, removed } = this.#node.status();
-    if (leaderId === undefined || removed) return noLeaderError(this.#node);
-    if (membershipControlOf(this.#node)?.isLeaderSilent !== true) return undefined;
-    return new NotLeaderError(undefined, undefined, `this node has lost contact with its leader, node ${leaderId}`);
-  }
-
   #overloaded(): OverloadedError {
     return new OverloadedError(`too many pending watches (the limit is ${this.#maxWaiting}); try again later`);
   }
@@ -180,6 +182,7 @@ export class Watches {
   #end(watch: WaitingWatch, settle: () => void): void {
     this.#scans.delete(watch);
     watch.timer?.cancel();
+    watch.timer = undefined;
     this.#ends.schedule(undefined, 1, settle);
   }
 
@@ -198,13 +201,12 @@ export class Watches {
    */
   #reportProgress(): void {
     const { live, liveNext } = this.#scans;
-    const isFollowing = this.#notFollowing() === undefined;
     const groups = new Map<string, { readonly oldest: WaitingWatch; readonly others: number[] }>();
     for (const watch of live) {
       if (watch.requested >= liveNext) continue;
       const { tag, found, from } = watch;
       // A group's response can only stand for watches that would get the same one.
-      if (tag === undefined || !isFollowing || found.length > 0 || from > liveNext) this.#expire(watch);
+      if (tag === undefined || found.length > 0 || from > liveNext) this.#expire(watch);
       else if (groups.has(tag.group)) groups.get(tag.group)!.others.push(tag.id);
       else groups.set(tag.group, { oldest: watch, others: [] });
     }
@@ -222,14 +224,16 @@ export class Watches {
     throw new HistoryGoneError(from, oldest);
   }
 
-  #expire(watch: WaitingWatch, idlePollIds?: number[]): void {
+  #expire(watch: WaitingWatch, idlePollIds?: number[], cutOff?: Error): void {
     // Capture the position now: the scan continues without this watch while the response is queued.
     const next = Math.max(watch.from, watch.timer ? this.#scans.liveNext : 0);
     this.#end(watch, () => {
       // A scan paused between batches may already have passed changes that it found for this watch. Deliver them.
       const last = watch.found.at(-1);
       if (last !== undefined) return this.#respond(watch, last.revision + 1);
-      const error = this.#notFollowing();
+      // An error would lose the watch's progress, and the next server's history may not reach back to `requested`. The
+      // client's next poll gets the error.
+      const error = next > watch.requested ? undefined : (cutOff ?? this.#held.notFollowing());
       if (error === undefined) watch.resolve({ changes: [], next, idlePollIds });
       else watch.reject(error);
     });

@@ -31,6 +31,11 @@ export class LongPolls<Own extends Answer> {
   readonly #dispatcher: Dispatcher<Own>;
   /** By request type and timeout, because a probe with a longer timeout would be slower to leave a server that hangs. */
   readonly #outages = new Map<string, Outage>();
+  /**
+   * Attempts that have failed since the last response. All polls share the count: a server that is cut off ends thousands
+   * together, and each of them would otherwise try every server while those are holding an election.
+   */
+  #failures = 0;
 
   static of<Own extends Answer>(dispatcher: Dispatcher<Own>): LongPolls<Own> {
     if (!instances.has(dispatcher)) instances.set(dispatcher, new LongPolls(dispatcher));
@@ -49,7 +54,9 @@ export class LongPolls<Own extends Answer> {
     try {
       for (;;) {
         const response = (await this.#tryServers(poll, deadline)) ?? (await this.#awaitServer(poll, deadline));
-        if (response !== undefined) return response as Own & { readonly type: Type };
+        if (response === undefined) continue;
+        this.#failures = 0;
+        return response as Own & { readonly type: Type };
       }
     } catch (error) {
       if (!(error instanceof TimeoutError) || error.reason === undefined) throw error;
@@ -59,13 +66,12 @@ export class LongPolls<Own extends Answer> {
     }
   }
 
-  /** Resolves with undefined if all servers have failed and there is time to pause. */
+  /** Resolves with undefined if more attempts have failed than there are servers, and there is time to pause. */
   async #tryServers(poll: LongPoll<Own['type']>, deadline: number): Promise<Answer | undefined> {
     const { servers, options } = this.#dispatcher;
     const controller = new LinkedController(poll.signal);
-    let failures = 0;
     const onRetry = (error: RaftError): void => {
-      if (!outageCodes.has(error.code) || ++failures <= servers.count) return;
+      if (!outageCodes.has(error.code) || ++this.#failures <= servers.count) return;
       if (this.#pauseMs(poll, deadline) > options.backoffMs.max) controller.abort(error);
     };
     try {

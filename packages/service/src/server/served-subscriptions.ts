@@ -1,6 +1,7 @@
 import { onAbort, type Timer } from '@raft/core';
 import { newUuid } from '@raft/core/internal';
 import type { ServiceContext } from './context.js';
+import { HeldRequests } from './held-requests.js';
 import { ResponseThrottle } from './throttle.js';
 
 /** How long a subscription is kept for its client's next poll, in milliseconds. */
@@ -16,6 +17,7 @@ export interface ServedSubscription {
   /** Ends the wait of the current poll. */
   wake?: () => void;
   unsubscribe?: () => void;
+  readonly endHold: () => void;
   /** Set between two polls. */
   parked?: { readonly cursor: string; readonly expiry: Timer } | undefined;
 }
@@ -27,7 +29,7 @@ export class ServedSubscriptions {
   readonly #parked = new Map<string, ServedSubscription>();
   readonly #ends = new ResponseThrottle(endsPerIteration);
   /** Distinguishes this server's cursors from cursors of other servers and earlier processes. */
-  #prefix: string | undefined;
+  readonly #prefix = newUuid(Math.random);
   #cursors = 0;
 
   constructor(context: ServiceContext) {
@@ -37,13 +39,13 @@ export class ServedSubscriptions {
   /** Returns undefined if the server is at capacity. */
   add(): ServedSubscription | undefined {
     if (this.#all.size >= (this.#context.options.maxSubscriptions ?? 10_000)) return undefined;
-    if (this.#prefix === undefined) this.#start();
-    const subscription = {};
+    const release = (): void => (subscription.parked === undefined ? subscription.wake?.() : this.end(subscription));
+    const subscription: ServedSubscription = { endHold: HeldRequests.of(this.#context.node).hold(release) };
     this.#all.add(subscription);
     return subscription;
   }
 
-  /** Resolves when there is a result to send, after `waitMs`, on an abort, or when the node loses its leader. */
+  /** Resolves when there is a result to send, after `waitMs`, on an abort, or when the node is cut off. */
   async wait(subscription: ServedSubscription, waitMs: number, signal: AbortSignal): Promise<void> {
     if (subscription.unsent !== undefined || signal.aborted) return;
     const { clock } = this.#context;
@@ -81,18 +83,7 @@ export class ServedSubscriptions {
   end(subscription: ServedSubscription): void {
     if (subscription.parked !== undefined) this.take(subscription.parked.cursor);
     subscription.unsubscribe?.();
+    subscription.endHold();
     this.#all.delete(subscription);
-  }
-
-  /** Waits for the first subscription, because a server creates the service before its node. */
-  #start(): void {
-    this.#prefix = newUuid(Math.random);
-    const release = (): void => {
-      for (const subscription of this.#parked.values()) this.end(subscription);
-      for (const subscription of this.#all) subscription.wake?.();
-    };
-    // A node that stops also reports that it has no leader, so no timer outlives it.
-    this.#context.node.on('role', ({ leaderId }) => void (leaderId === undefined && release()));
-    this.#context.node.on('removed', release);
   }
 }

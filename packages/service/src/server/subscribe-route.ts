@@ -3,6 +3,7 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { encodeResponse } from '../wire/response.js';
 import type { ValueFormat } from '../wire/values.js';
 import type { ServiceContext } from './context.js';
+import { HeldRequests } from './held-requests.js';
 import { noLeaderError } from './node-role.js';
 import type { Route, RouteOptions } from './route.js';
 import { type ServedSubscription, ServedSubscriptions } from './served-subscriptions.js';
@@ -59,8 +60,10 @@ export function subscribeRoute(
         if (subscription !== undefined) subscriptions.end(subscription);
         const query = formats.query.decode(request.query);
         // Read first, so that the client learns of a failing query, which `node.subscribe` would only log here.
-        const value = await context
-          .read('linearizable', options, (limits) => node.read(wrap(query), limits))
+        const value = await HeldRequests.of(context.node)
+          .read(options, (signal) =>
+            context.read('linearizable', { ...options, signal }, (limits) => node.read(wrap(query), limits)),
+          )
           .catch(rethrowReadError);
         checkFollows();
         subscription = mayWait ? subscriptions.add() : undefined;
