@@ -96,8 +96,8 @@ export class Checker {
     this.#checkCommit(host, seen, ledIn);
     if (led) this.#checkChange(host, seen);
     this.#checkApplied(host, seen, turn);
-    // A removed leader sends the commit index and a TimeoutNow as it steps down.
-    const isLeaving = turn.effects.messages.some(({ type, term }) => type === 'timeoutNow' && term === seen.term);
+    // A removed leader sends the commit index as it steps down, with a TimeoutNow if a successor is reachable.
+    const isLeaving = turn.effects.roleChange?.cause === 'removed';
     for (const message of turn.effects.messages) this.#checkMessage(host, seen, message, isLeaving);
     this.#checkWindows(host);
     seen.preVotes.turned(host, turn, seen.role);
