@@ -3,14 +3,18 @@ import type { Lifetime } from './lifetime.js';
 import type { ServerSearch } from './server-search.js';
 import type { Servers } from './servers.js';
 
+const maxDoublings = 3;
+
 /** The attempts in flight at one server. */
 interface Waiting<Sent> {
   readonly address: Address;
   readonly attempts: Set<Sent>;
   /** How many of the attempts are not long polls. */
   calls: number;
-  /** When the server began to owe a response. Undefined if it owes none, or has passed a check since. */
+  /** When the server began to owe a response. Undefined if it owes none. */
   since: number | undefined;
+  /** The checks that the server has passed since its last response. Each doubles the wait for the next. */
+  passed: number;
   timer: Timer | undefined;
   check: AbortController | undefined;
 }
@@ -42,7 +46,15 @@ export class SilenceWatch<Sent> {
     if (this.#servers.count === 1 && !this.#servers.canLookUp) return;
     let waiting = this.#waiting.get(address);
     if (waiting === undefined) {
-      waiting = { address, attempts: new Set(), calls: 0, since: undefined, timer: undefined, check: undefined };
+      waiting = {
+        address,
+        attempts: new Set(),
+        calls: 0,
+        since: undefined,
+        passed: 0,
+        timer: undefined,
+        check: undefined,
+      };
       this.#waiting.set(address, waiting);
     }
     waiting.attempts.add(sent);
@@ -62,6 +74,7 @@ export class SilenceWatch<Sent> {
     if (!hasResponse) return;
     waiting.check?.abort();
     waiting.check = undefined;
+    waiting.passed = 0;
     waiting.since = this.#lifetime.clock.now();
     this.#schedule(waiting);
   }
@@ -75,7 +88,7 @@ export class SilenceWatch<Sent> {
     const lifetime = this.#lifetime;
     const { since, timer, check } = waiting;
     if (since === undefined || timer !== undefined || check !== undefined || lifetime.isClosed) return;
-    const at = since + this.#search.silenceMs;
+    const at = since + this.#search.silenceMs * 2 ** Math.min(waiting.passed, maxDoublings);
     if (at <= lifetime.clock.now()) return void this.#check(waiting);
     waiting.timer = lifetime.wakeAt(at, undefined, () => {
       waiting.timer = undefined;
@@ -92,7 +105,8 @@ export class SilenceWatch<Sent> {
     if (verdict === 'left') {
       this.#waiting.delete(waiting.address);
       for (const sent of waiting.attempts) this.#release(sent);
-    } else if (verdict === 'unknown') {
+    } else {
+      if (verdict === 'slow') waiting.passed++;
       waiting.since = this.#lifetime.clock.now();
       this.#schedule(waiting);
     }

@@ -67,7 +67,7 @@ describe('a client stays with its server', () => {
     servers.on('a', (asked) => asked.request.status && leaderOf(old)(asked));
     watch(client.read(bytes));
     await clock.advance(2000);
-    expect([servers.order, dns.lookups]).toEqual(['a a', 0]);
+    expect([servers.order, dns.lookups]).toEqual(['a a a a', 0]);
   });
 
   it('if the server stalls, but is still listed and a member', async () => {

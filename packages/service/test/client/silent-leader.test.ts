@@ -86,7 +86,7 @@ describe.each(worlds)('a client at a silent leader (%s)', (_, makeWorld) => {
     expect([write.code, servers.channels.map(({ address }) => address).join('')]).toEqual(['done', 'abcdei']);
   });
 
-  it('checks a slow server once, and sends nothing else', async () => {
+  it('checks a slow server at increasing intervals, and sends nothing else', async () => {
     const { clock, client, servers } = await setUp();
     let delayMs = 190;
     servers.on(
@@ -99,7 +99,18 @@ describe.each(worlds)('a client at a silent leader (%s)', (_, makeWorld) => {
     delayMs = 2000;
     const write = watch(client.propose('slow'));
     await clock.advance(2000);
-    expect([write.code, servers.order]).toEqual(['done', 'a a a']);
+    expect([write.code, servers.order]).toEqual(['done', 'a a a a a']);
+  });
+
+  it('leaves a server that goes silent after it has passed a check', async () => {
+    const { clock, client, servers, cluster } = await setUp();
+    servers.on('a', alive(silent));
+    const write = watch(client.propose('1'));
+    await clock.advance(250);
+    servers.on('a', silent);
+    cluster.leaderId = 'b';
+    await clock.advance(600);
+    expect(write.code).toBe('done');
   });
 
   it('stops asking when its call is aborted', async () => {
