@@ -114,7 +114,8 @@ export interface Receiver {
   receive(messages: readonly Message[]): void;
   /**
    * Reports that a peer is unreachable because its connection broke or went silent. Followers then replace a crashed
-   * leader early, and it is the only way a quiescent group detects a failure. A false report is safe. Called after the
+   * leader early, and it is the only way a quiescent group detects a failure. A false report is safe, but a follower holds its commands until
+   * `peerUp` or the leader's next message. Called after the
    * connection's last message, for every group and every previously connected peer, possibly more than once.
    * Must not throw.
    */

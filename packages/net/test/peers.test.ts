@@ -93,6 +93,15 @@ test('a member is reported as up again when only its inbound connection was repl
   expect(up).toEqual(['2', '2']);
 });
 
+test('a stable connection that closes is dialed again without a pause', () => {
+  peers.setPeers('g', at(['2', 'two:2']));
+  links[0]!.open();
+  clock.advanceSync(60_000);
+  links[0]!.events.closed({ reason: 'reset', opened: true, refused: false });
+  clock.advanceSync(1);
+  expect(links).toHaveLength(2);
+});
+
 describe('a flapping peer', () => {
   const flap = (times: number, openMs: number): void => {
     for (let i = 0; i < times; i++) {

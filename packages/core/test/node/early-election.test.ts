@@ -173,8 +173,8 @@ describe('a live leader whose connections are refused', () => {
 });
 
 describe('a live leader stays in office', () => {
-  async function expectNoElection(fault: () => Promise<void>): Promise<void> {
-    await nextHeartbeat(await start());
+  async function expectNoElection(fault: () => Promise<void>, options?: ClusterOptions): Promise<void> {
+    await nextHeartbeat(await start(undefined, options));
     const before = terms();
     await fault();
     cluster.network.heal();
@@ -201,6 +201,24 @@ describe('a live leader stays in office', () => {
       cluster.network.isolate('1');
       await cluster.clock.advance(ms);
     }),
+  );
+
+  test.each([
+    ['the leader', ['1']],
+    ['its followers', ['2', '3']],
+  ])('if its connections are reset, and the new ones are reported only to %s', (_, informed) =>
+    expectNoElection(
+      async () => {
+        cluster.network.isolate('1');
+        await cluster.clock.advance(25);
+      },
+      {
+        transport: (id) => ({
+          attach: (group, receiver) =>
+            cluster.transport(id).attach(group, informed.includes(id) ? receiver : { ...receiver, peerUp() {} }),
+        }),
+      },
+    ),
   );
 
   test.each([

@@ -254,7 +254,9 @@ export class Peer {
     this.#address = this.#named;
     // The backoff counts from the start of a failed attempt. One that timed out in a partition has waited long enough,
     // and a further pause would only delay the recovery.
-    const retryAt = (end.opened ? clock.now() : this.#dialedAt) + this.#backoff.next();
+    // After a stable connection, there is no pause: a leader's followers wait only briefly for it to reconnect.
+    const pauseMs = openMs >= stableMs ? 0 : this.#backoff.next();
+    const retryAt = (end.opened ? clock.now() : this.#dialedAt) + pauseMs;
     this.#retry = clock.setTimer(Math.max(retryAt, clock.now()), () => this.retryNow());
     if (end.opened) down(this.id);
   }

@@ -88,8 +88,9 @@ export class Peers {
     const reported = this.#selfReported.get(id);
     if (peer?.groups.size === 0 && reported !== undefined) peer.move(reported);
     peer?.setSelfReported(reported);
-    // The loss of an inbound connection is reported too. If the outbound one has stayed open, nothing else would correct that.
-    if (peer?.stats.connected === true && this.#lost.delete(peer)) this.#context.up(id);
+    // This is the earliest proof that a lost leader is alive, several round trips before its first message. And if the
+    // outbound connection has stayed open, nothing else would take back the report of the loss.
+    if (peer !== undefined && this.#lost.delete(peer)) this.#context.up(id);
   }
 
   /** Call when a connection reported to {@link connected} closes. */
