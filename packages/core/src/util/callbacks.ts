@@ -64,6 +64,7 @@ const alwaysPrinted = new Set<unknown>([
   'index_failed',
   'migration_failed',
   'replicas_differ',
+  'rows_dropped',
   'state_machine_unprotected',
 ]);
 

@@ -9,6 +9,8 @@ export interface MachineHost {
   fieldsMissing(fields: readonly string[]): void;
   /** Encoding the state has kept commands waiting for this long. */
   paused(ms: number): void;
+  /** The switch to `version` has removed a table that still had rows. */
+  rowsDropped?(table: string, version: number): void;
   /** Only the first message for each table or index is logged. */
   indexFailed?(subject: string, message: string): void;
   /** A command has changed an object after it has stored a copy of it as this row. */

@@ -98,6 +98,14 @@ export class MachineWarnings implements MachineHost {
     );
   }
 
+  rowsDropped(table: string, version: number): void {
+    this.#options.logger(
+      'warn',
+      `the switch to version ${version} has deleted the rows of the table ${table}, because migrate.${table} is 'drop'; if they had to be moved first, restore a backup with a release that uses 'dropIfEmpty'`,
+      { event: 'rows_dropped' },
+    );
+  }
+
   indexFailed(subject: string, message: string): void {
     if (this.#isNew(`index ${subject}`)) this.#options.logger('error', message, { event: 'index_failed' });
   }
