@@ -207,13 +207,45 @@ it('the runnable examples finish and print what their comments say', async ({ si
     ({ path, text, file = '' }) => `./${projectOf(path, text)}/out/${path}/${file.replace(/ts$/, 'js')}`,
   );
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
-  const { stdout } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
+  const { stdout, stderr } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
   const promised = programs.map(({ text }, at) => [
     files[at],
     ...[...text.matchAll(/console\.log.*\/\/ (.*)/g)].map(([, line]) => line),
   ]);
   expect(promised.length).toBeGreaterThan(0);
   expect(stdout.trimEnd().split('\n')).toEqual(promised.flat());
+  // A node without a logger prints the mistakes that it finds in a definition.
+  expect(stderr).not.toMatch(/^raft (warn|error):/m);
+});
+
+it('the table commands in the docs cause no warning', async ({ signal }) => {
+  const files: string[] = [];
+  for (const { path, line, text } of blocks) {
+    // Omit the code after the definition, which may start a server.
+    const [code = '', name] = /^[^]*const (\w+) = defineTables\(\{\n[^]*?\n\}\);/.exec(text) ?? [];
+    const commands = /\n {2}commands: \{[^]*?\n {2}queries:/.exec(code)?.[0] ?? '';
+    const calls = [...commands.matchAll(/(\w+)(?:: )?\(db\b([^)]*)\)/g)].map(([, command, parameters]) => [
+      command,
+      ...[...parameters!.matchAll(/: (\w+)/g)].map(([, type]) => (type === 'number' ? 1 : 'a')),
+    ]);
+    if (calls.length === 0) continue;
+    const project = projectOf(path, text);
+    const run = `
+import { testStateMachine } from 'raft-for-typescript/testkit';
+const tested = testStateMachine(${name});
+for (const pauseMs of [0, 86_400_000])
+  for (const call of ${JSON.stringify(calls)}) {
+    await tested.propose(call).catch((error) => error.code === 'RAFT_COMMAND_REJECTED' || Promise.reject(error));
+    await tested.advance(pauseMs);
+  }`;
+    files.push(`./${project}/${path}/commands-${line}.ts`);
+    await save(files.at(-1)!, code + (project === 'guides' ? run : withPackageImports(run)));
+  }
+  expect(files.length).toBeGreaterThanOrEqual(5);
+  await save('commands.js', files.map((file) => `await import('${file}');\n`).join(''));
+  const flags = ['--experimental-strip-types', '--no-warnings'];
+  const { stderr } = await execute(process.execPath, [...flags, 'commands.js'], { cwd: folder, signal });
+  expect(stderr).toBe('');
 });
 
 it('the first example of each library runs, even if it prints nothing', async ({ signal }) => {

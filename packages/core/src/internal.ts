@@ -50,6 +50,8 @@ export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
 export { offerTraits, traitsOf, withTraits } from './node/machine/traits.js';
+export { MachineWarnings } from './node/machine/warnings.js';
+export type { MachineHost } from './node/machine/hosts.js';
 export type { Attachment } from './node/machine/attachment.js';
 export { checkedChunk } from './node/snapshots/format/framing.js';
 export { Changes } from './node/machine/changes.js';

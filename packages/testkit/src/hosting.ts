@@ -1,13 +1,28 @@
 import type { Clock } from '@raft/core';
-import { traitsOf } from '@raft/core/internal';
+import { guardLogger, MachineWarnings, traitsOf } from '@raft/core/internal';
+import type { MachineHost } from '@raft/core/internal';
 
 type Versions = NonNullable<ReturnType<typeof traitsOf>['versions']>;
 
 /** Stands in for the node that a definition with a `version` needs. Returns undefined for any other state machine. */
-export function hostVersions(machine: object, clock: Clock): Versions | undefined {
+export function hostVersions(machine: object, clock: Clock, host?: MachineHost): Versions | undefined {
   const { hosts, versions } = traitsOf(machine);
-  if (versions !== undefined) hosts?.add({ clock, maxBlockMs: Infinity, fieldsMissing() {}, paused() {} });
+  if (versions !== undefined) hosts?.add(host ?? { clock, maxBlockMs: Infinity, fieldsMissing() {}, paused() {} });
   return versions;
+}
+
+/** Prints the warnings that a node without a logger would print while it runs this state machine. */
+export function printingHost(stateMachine: object, clock: Clock): MachineHost {
+  const warnings = new MachineWarnings(
+    { transport: {}, stateMachine },
+    {
+      clock,
+      logger: guardLogger(undefined),
+      raft: { electionTimeoutMs: { min: Infinity, max: Infinity } },
+      snapshots: { isAutomatic: false },
+    },
+  );
+  return Object.assign(warnings, { checksEveryCall: true });
 }
 
 export function switchToLatest(versions: Versions): void {

@@ -1,7 +1,7 @@
 import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
 import type { ArgumentsOf, Clock, FunctionResult, FunctionsStateMachine, StateMachine } from '@raft/core';
 import { checkInteger, checkType, realTime } from '@raft/core/internal';
-import { hostVersions, switchToLatest } from './hosting.js';
+import { hostVersions, printingHost, switchToLatest } from './hosting.js';
 import { EventQueue } from './simulator/shared/event-queue.js';
 
 /** A definition that runs on virtual time, without a cluster. Await each call before you make the next. */
@@ -34,7 +34,7 @@ export interface TestStateMachineOptions {
 
 /**
  * Runs the result of `defineStateMachine`, `defineObjects` or `defineTables` in a test. It has no real timers, so it
- * needs no cleanup.
+ * needs no cleanup. It runs each table command twice, and prints a warning if the outcomes differ or a change is lost.
  *
  * @example
  * ```ts
@@ -72,7 +72,7 @@ class Run {
     checkType('definition', definition, 'function');
     this.#events.now = now;
     this.#machine = definition() as StateMachine<unknown>;
-    this.#versions = hostVersions(this.#machine, this.#clock);
+    this.#versions = hostVersions(this.#machine, this.#clock, printingHost(this.#machine, this.#clock));
   }
 
   get now(): number {

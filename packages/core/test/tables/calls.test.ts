@@ -19,7 +19,8 @@ const times = <T>(length: number, each: (n: number) => T) => Array.from({ length
 async function start(definition = {}, wrap = (inner: StateMachine): object => inner): Promise<void> {
   const release = scripted({ tables, ...definition });
   t = await startTickets(() => wrap((machine = release() as StateMachine)), ['1']);
-  await write((db) => db.a.set('x', { n: 1 }));
+  // The first 10 calls run twice, and some of these tests are expensive or count calls.
+  for (let n = 0; n < 10; n++) await write((db) => db.a.set('x', { n: 1 }));
 }
 
 test.each<[string, (db: Db) => unknown]>([

@@ -13,8 +13,12 @@ export interface MachineHost {
   rowsDropped?(table: string, version: number): void;
   /** Only the first message for each table or index is logged. */
   indexFailed?(subject: string, message: string): void;
-  /** A command has changed an object after it has stored a copy of it as this row. */
+  /** A command has changed an object that `set` had already copied or replaced, so this row lacks the change. */
   changeLost?(command: string, row: string): void;
+  /** Two runs of a call on the same state differ in `part`. Without this method, no call runs twice. */
+  runsDiffer?(command: string, part: string): void;
+  /** Whether every call of a table command runs twice, and not only the first few. */
+  readonly checksEveryCall?: boolean;
 }
 
 /**

@@ -24,7 +24,7 @@ interface Given {
 interface Resolved {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly raft: RaftOptions;
+  readonly raft: Pick<RaftOptions, 'commandVersion' | 'electionTimeoutMs'>;
   readonly snapshots: { readonly isAutomatic: boolean };
 }
 
@@ -114,8 +114,17 @@ export class MachineWarnings implements MachineHost {
     if (!this.#isNew(`set ${command}`)) return;
     this.#options.logger(
       'warn',
-      `the command ${command} changed an object after passing it to set, so ${row} does not have that change; change the row that set returns, or call set last`,
+      `the command ${command} changed an object that set had already copied or replaced, so ${row} does not have that change; after set, change the row that it returns, or get the row again`,
       { event: 'change_not_stored' },
+    );
+  }
+
+  runsDiffer(command: string, part: string): void {
+    if (!this.#isNew(`runs ${command}`)) return;
+    this.#options.logger(
+      'warn',
+      `the command ${command} is not deterministic, so replicas can diverge: two runs with the same arguments and state differ in ${part}; pass random values as arguments, use this.now for the time, and keep counters in a table`,
+      { event: 'command_not_deterministic' },
     );
   }
 
