@@ -220,16 +220,17 @@ it('the runnable examples finish and print what their comments say', async ({ si
 
 it('the table commands in the docs cause no warning', async ({ signal }) => {
   const files: string[] = [];
-  for (const { path, line, text } of blocks) {
-    // Omit the code after the definition, which may start a server.
-    const [code = '', name] = /^[^]*const (\w+) = defineTables\(\{\n[^]*?\n\}\);/.exec(text) ?? [];
-    const commands = /\n {2}commands: \{[^]*?\n {2}queries:/.exec(code)?.[0] ?? '';
+  for (const { path, line, file = `line-${line}.ts`, text } of blocks) {
+    const commands = /defineTables\(\{[^]*?\n {2}commands: (\{[^]*?)\n {2}queries:/.exec(text)?.[1] ?? '';
     const calls = [...commands.matchAll(/(\w+)(?:: )?\(db\b([^)]*)\)/g)].map(([, command, parameters]) => [
       command,
       ...[...parameters!.matchAll(/: (\w+)/g)].map(([, type]) => (type === 'number' ? 1 : 'a')),
     ]);
     if (calls.length === 0) continue;
     const project = projectOf(path, text);
+    const compiled = await readFile(join(folder, project, 'out', path, file.replace(/ts$/, 'js')), 'utf8');
+    // Omit the code after the definition, which may start a server.
+    const [code, name] = /^[^]*const (\w+) = defineTables\(\{\n[^]*?\n\}\);/.exec(compiled)!;
     const run = `
 import { testStateMachine } from 'raft-for-typescript/testkit';
 const tested = testStateMachine(${name});
@@ -238,13 +239,12 @@ for (const pauseMs of [0, 86_400_000])
     await tested.propose(call).catch((error) => error.code === 'RAFT_COMMAND_REJECTED' || Promise.reject(error));
     await tested.advance(pauseMs);
   }`;
-    files.push(`./${project}/${path}/commands-${line}.ts`);
+    files.push(`./${project}/out/${path}/commands-${line}.js`);
     await save(files.at(-1)!, code + (project === 'guides' ? run : withPackageImports(run)));
   }
   expect(files.length).toBeGreaterThanOrEqual(5);
   await save('commands.js', files.map((file) => `await import('${file}');\n`).join(''));
-  const flags = ['--experimental-strip-types', '--no-warnings'];
-  const { stderr } = await execute(process.execPath, [...flags, 'commands.js'], { cwd: folder, signal });
+  const { stderr } = await execute(process.execPath, ['commands.js'], { cwd: folder, signal });
   expect(stderr).toBe('');
 });
 
