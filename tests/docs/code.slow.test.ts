@@ -156,7 +156,7 @@ it('the compiler explains an invalid version in one sentence', async () => {
   const tableMistakes = {
     'previous has no tables: add split': 'previous, tables: { a }',
     'the table a has changed since previous: add it to migrate': 'previous: v1, tables: { a: table<{ m: number }>() }',
-    "the table a was removed: set migrate.a to 'drop'": 'previous: v1, tables: {}',
+    "the table a was removed: set migrate.a to 'drop' or 'dropIfEmpty'": 'previous: v1, tables: {}',
   };
   const lines = [
     "import { defineObjects, defineStateMachine, defineTables, table } from 'raft-for-typescript/core';",

@@ -59,6 +59,28 @@ test('rejects a migration that fails on an object which the test never reads', a
   await expect(app.upgrade(v2)).rejects.toThrow('cannot migrate the object "ada" to version 2');
 });
 
+test("rejects an upgrade while a table with 'dropIfEmpty' has a row", async () => {
+  const previous = defineTables({
+    version: 1,
+    tables: { old: table<object>() },
+    commands: { add: (db) => void db.old.set('x', {}), remove: (db) => db.old.delete('x') },
+    queries: {},
+  });
+  const next = defineTables({
+    version: 2,
+    previous,
+    tables: {},
+    migrate: { old: 'dropIfEmpty' },
+    commands: {},
+    queries: {},
+  });
+  const app = testStateMachine(previous);
+  await app.propose(['add']);
+  await expect(app.upgrade(next)).rejects.toThrow('the table old still has rows; deploy the version that moves them');
+  await app.propose(['remove']);
+  await app.upgrade(next);
+});
+
 test('runs each alarm exactly at its deadline, also with fake timers', async ({ onTestFinished }) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

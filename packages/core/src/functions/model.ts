@@ -33,6 +33,8 @@ export interface Model {
   readonly schema?: Schema;
   /** For each of those tables that has silently lost its alarm, the version that omitted it. */
   readonly omittedAlarms?: ReadonlyMap<string, number>;
+  /** The tables of the previous model that must be empty before this one removes them. */
+  readonly droppedIfEmpty?: readonly string[];
   /** These include the built-in calls. A store may implement one itself. */
   readonly commands: StateFunctions<unknown>;
   readonly queries: StateFunctions<unknown>;

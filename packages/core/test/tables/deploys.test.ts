@@ -47,6 +47,7 @@ test.each<[string, () => unknown]>([
   ['names that start with $', () => next({ commands: { $alarm() {} } })],
   ["set migrate.b to 'drop'", () => next({ tables: { a } })],
   ['either keep the table a', () => next({ migrate: { a: 'drop' } })],
+  ['either keep the table a', () => next({ migrate: { a: 'dropIfEmpty' } })],
   ['invalid migrate.c', () => next({ migrate: { c: 'drop' } })],
   ['invalid migrate: must be an object', () => next({ migrate: () => ({}) })],
   ['to defineTables, use split', () => next({ previous: v0 })],

@@ -28,7 +28,7 @@ import type {
 interface AnyTables extends Omit<AnyDefinition, 'migrate'> {
   readonly tables: Readonly<Record<string, unknown>>;
   readonly alarms?: Readonly<Record<string, TableSchema['alarm']>>;
-  readonly migrate?: Readonly<Record<string, RowFunction | 'drop' | undefined>>;
+  readonly migrate?: Readonly<Record<string, RowFunction | 'drop' | 'dropIfEmpty' | undefined>>;
 }
 
 const fields: readonly TablesField[] = [
@@ -99,6 +99,7 @@ export function defineTables(given: object): () => unknown {
     isKeyed: true,
     schema,
     omittedAlarms: omittedAlarms(given as AnyTables, before),
+    droppedIfEmpty: Object.keys(migrate).filter((name) => migrate[name] === 'dropIfEmpty'),
     commands: { ...definition.commands, ...(hasAlarms && { [ALARM]: alarmCommand(schema) }) },
     queries: definition.queries,
     open: openTableStore,
@@ -141,9 +142,12 @@ function checkMigrations(migrate: NonNullable<AnyTables['migrate']>, tables: obj
   if (unknown !== undefined) throw new InvalidArgumentError(`invalid migrate.${unknown}: previous has no such table`);
   for (const name of old) {
     const step = migrate[name];
-    if (Object.hasOwn(tables, name) === (step === 'drop'))
-      throw new InvalidArgumentError(`either keep the table ${name}, or remove it and set migrate.${name} to 'drop'`);
-    if (step === undefined || step === 'drop') continue;
+    const isDropped = step === 'drop' || step === 'dropIfEmpty';
+    if (Object.hasOwn(tables, name) === isDropped)
+      throw new InvalidArgumentError(
+        `either keep the table ${name}, or remove it and set migrate.${name} to 'drop' or 'dropIfEmpty'`,
+      );
+    if (step === undefined || isDropped) continue;
     checkType(`migrate.${name}`, step, 'function');
     checkSync('migrate.', { [name]: step });
   }

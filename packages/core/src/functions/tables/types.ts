@@ -143,12 +143,18 @@ export type Succession<
 > = {
   readonly [Field in Fields]?: unknown;
 } & {
-  /** By table of `previous`: a function that returns the new form of a row, or `'drop'` if the table is removed. */
+  /**
+   * By table of `previous`: a function that returns the new form of a row, or how to remove the table.
+   *
+   * - `'dropIfEmpty'` keeps the cluster on its version while the table has a row. Use it if a command moves the rows to another
+   *   table, because a skipped release or an old backup still has them.
+   * - `'drop'` deletes the rows, and logs `rows_dropped` if there are any.
+   */
   readonly migrate?: Record<Migrated, object | string> &
     NoInfer<{
       readonly [Name in keyof OldRows<Previous>]?: Name extends keyof Of
         ? (old: OldRows<Previous>[Name], key: string) => RowOf<Of[Name]>
-        : 'drop';
+        : 'drop' | 'dropIfEmpty';
     }>;
 } & NoInfer<
     unknown extends Previous
@@ -174,5 +180,5 @@ type MissingMigrations<Of extends Tables, Old> = {
     ? [Old[Name]] extends [RowOf<Of[Name]>]
       ? never
       : `the table ${Name} has changed since previous: add it to migrate`
-    : `the table ${Name} was removed: set migrate.${Name} to 'drop'`;
+    : `the table ${Name} was removed: set migrate.${Name} to 'drop' or 'dropIfEmpty'`;
 }[keyof Old & string];

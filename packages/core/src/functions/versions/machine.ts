@@ -104,7 +104,12 @@ export function createVersionedMachine(chain: Chain): object {
     isUsed: () => state.isUsed,
     backlogMs: () => state.backlogMs,
     rehearse: async (isCanceled) => void (await state.rehearse(versionOf(latest), isCanceled)),
-    digestMigration: (version, isCanceled, delay) => state.rehearse(version, isCanceled, delay),
+    async digestMigration(version, isCanceled, delay) {
+      // The leader may already run a release that has replaced 'dropIfEmpty' with 'drop'. Its switch would stop this member.
+      state.dropCheck(version)?.();
+      return state.rehearse(version, isCanceled, delay);
+    },
+    dropCheck: (version) => state.dropCheck(version),
     switchTo: (version, kind) => state.switchTo(version, kind),
     attach: (context) => (alarms = attachAlarms(context, state)).stop,
     failingAlarms: () => alarms?.failing() ?? 0,

@@ -11,14 +11,19 @@ import { migrateToTables } from '../tables/migration.js';
 import type { Guard } from '../tables/migration.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
+import { checkDrops } from './drops.js';
 import { itemsOf } from './pairs.js';
 
 const MAX_SPINS = 100_000;
 const AFTER_SWITCH =
   '; nothing is lost: deploy a release whose migration also accepts this data, and gives the same results as before for all other data';
+/** The restore of a backup migrates too, before there is a cluster. */
+const ROWS_AFTER_SWITCH =
+  '; nothing is lost, but a cluster that has already switched needs a release in which the new version keeps the table';
 
 /** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
 export function migrate(before: Model, from: Store, model: Model, to: Store): void {
+  if (model.droppedIfEmpty?.length) checkDrops([before, model], from.items(), ROWS_AFTER_SWITCH);
   from.close();
   const { convert, failure } = migrationOf(model, AFTER_SWITCH);
   // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
@@ -60,6 +65,7 @@ export function* rehearse(chain: Chain, item: Item): Slices<Fingerprints> {
 function* fingerprintAfter([before, ...later]: Chain, item: Item): Slices<number> {
   const model = later[0];
   if (model === undefined) return mix(hashText(item.key), yield* fingerprint(item.state));
+  if (model.droppedIfEmpty?.length) checkDrops([before!, model], [item], '');
   let hash = 0;
   for (const each of regroup(before!, model, [item], '')) {
     const { key } = each;

@@ -3,7 +3,9 @@ import type { MigrationDigest } from '../../node/machine/versions.js';
 import { hashText } from '../../serializer/fingerprint.js';
 import type { Store } from '../model.js';
 import { pacer } from '../pacer.js';
+import { tableOf } from '../tables/rows.js';
 import type { Chain } from './chain.js';
+import { tablesToEmpty } from './drops.js';
 import { rehearse, sampleOf } from './migration.js';
 import type { Fingerprints } from './migration.js';
 
@@ -64,7 +66,10 @@ export class Rehearsal {
   /** Covers the state at the time of this call. Passes run one at a time. Resolves with undefined if it is abandoned. */
   run(isCanceled: () => boolean, delay?: Promise<void>): Promise<MigrationDigest | undefined> {
     const pass: Pass = { keys: this.#changed, saved: new Map() };
-    const keys = pass.keys ? [...pass.keys] : this.#store.items().map(({ key }) => key);
+    let keys = pass.keys ? [...pass.keys] : this.#store.items().map(({ key }) => key);
+    // A failed rehearsal keeps a member from starting, but only running members can move these rows. See `Versions.dropCheck`.
+    const skipped = tablesToEmpty(this.#chain);
+    if (skipped.size > 0) keys = keys.filter((key) => !skipped.has(tableOf(key)));
     this.#changed = new Set();
     this.#passes.add(pass);
     const requestedAt = this.#now;

@@ -7,6 +7,7 @@ import type { MigrationDigest } from '../../node/machine/versions.js';
 import type { Model, Store } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
+import { checkDrops, tablesLosingRows, tablesToEmpty } from './drops.js';
 import { migrate } from './migration.js';
 import { Rehearsal } from './rehearsal.js';
 import { drain, readHeader } from './snapshot.js';
@@ -84,13 +85,21 @@ export class VersionedState {
     if (kind === 'initial') [model, store] = [target, this.#open(target)];
     for (const next of this.#chain.slice(this.#chain.indexOf(model) + 1, this.#chain.indexOf(target) + 1)) {
       const nextStore = this.#open(next);
+      const dropped = tablesLosingRows(model, next, store);
       migrate(model, store, next, nextStore);
+      for (const table of dropped) this.hosts.first?.rowsDropped?.(table, versionOf(next));
       [model, store] = [next, nextStore];
     }
     // Earlier time entries are missing from snapshots without a version, so not all members have seen them.
     if (this.version === 0) this.time.restore(0);
     this.isUsed = true;
     this.#activate(version, model, store);
+  }
+
+  /** See `Versions.dropCheck`. */
+  dropCheck(version: number): (() => void) | undefined {
+    const chain = this.#chainTo(version);
+    return tablesToEmpty(chain).size === 0 ? undefined : () => checkDrops(chain, this.store.items(), '');
   }
 
   /** See `Versions.digestMigration`. */
@@ -100,7 +109,7 @@ export class VersionedState {
     delay?: Promise<void>,
   ): Promise<MigrationDigest | undefined> {
     const { store } = this;
-    const chain = this.#chain.slice(this.#chain.indexOf(this.model)).filter((model) => versionOf(model) <= version);
+    const chain = this.#chainTo(version);
     if (chain.length < 2 || !this.isUsed) return {};
     const last = this.#rehearsals.get(version);
     if (last?.isAbandoned !== false)
@@ -111,6 +120,12 @@ export class VersionedState {
       if (store === this.store) throw error;
       return undefined;
     }
+  }
+
+  /** Begins with the active model. */
+  #chainTo(version: number): Chain {
+    const later = this.#chain.slice(this.#chain.indexOf(this.model) + 1);
+    return [this.model, ...later.filter((model) => versionOf(model) <= version)];
   }
 
   #activate(version: number, model: Model, store: Store): void {

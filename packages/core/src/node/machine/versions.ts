@@ -40,6 +40,11 @@ export interface Versions {
     isCanceled: () => boolean,
     delay?: Promise<void>,
   ): Promise<MigrationDigest | undefined>;
+  /**
+   * If the switch to `version` removes a current table with `'dropIfEmpty'`, returns a function that throws while that table
+   * has a row. `digestMigration` includes this check, and `rehearse` does not. A definition from an earlier release lacks it.
+   */
+  dropCheck?(version: number): (() => void) | undefined;
   /** Called with the version of each applied configuration. `kind` is set if the entry is a switch. */
   switchTo(version: number, kind: SwitchKind | undefined): void;
   /** Starts the alarms, and returns the function that stops them. */

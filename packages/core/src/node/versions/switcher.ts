@@ -145,21 +145,31 @@ export class Switcher {
    * compares their results. The leader then holds back commands, applies its log, and rehearses the objects that have
    * changed since its last rehearsal. If that is expected to exceed `MAX_WAIT_MS`, as for a large single state, it
    * rehearses while commands continue, unless it is the only member.
+   *
+   * Even then, it holds back commands to check the tables of `'dropIfEmpty'`, so that no row can arrive before the switch.
    */
   #prepare(preparation: Preparation, now: number): void {
     const { appliedIndex, raft, versions } = this.#host;
+    const { ended, version } = preparation;
     this.#isPostponed = true;
     if (now < (preparation.beginsAt ?? now)) return;
     preparation.beginsAt = undefined;
+    const isApplied = appliedIndex() >= raft.lastIndex;
+    const checkDrops = versions.dropCheck?.(version);
+    try {
+      if (isApplied) checkDrops?.();
+    } catch (error) {
+      return this.#run(preparation, Promise.reject(error));
+    }
     // Members with the same version can have different code, as while a fixed migration is being deployed.
     const ids = [...raft.memberVersions!.keys()];
     // Without a state to migrate, the only risk is another release that skips this version.
     const maySkip = [...raft.memberVersions!.values()]
       .map((each) => versions.fromCommandVersion(each ?? 0))
-      .some((latest) => latest > preparation.version && latest !== latestOf(versions));
+      .some((latest) => latest > version && latest !== latestOf(versions));
     if ((versions.isUsed() || maySkip) && ids.length > 1 && ids.some((id) => !preparation.compared.includes(id))) {
       preparation.compared = ids;
-      return this.#run(preparation, this.#host.compare(ids, preparation.version, preparation.ended.signal));
+      return this.#run(preparation, this.#host.compare(ids, version, ended.signal));
     }
     const backlogMs = versions.backlogMs();
     // The first call after the restart of a single node must see the new version.
@@ -167,10 +177,14 @@ export class Switcher {
     this.#isPostponed = !mayWait;
     // Without the wait, a pass leaves what was written meanwhile. Once passes stop gaining, the switch takes that risk.
     const isGaining = preparation.lastBacklogMs === undefined || backlogMs < preparation.lastBacklogMs / 2;
-    if (mayWait && appliedIndex() < raft.lastIndex) return;
+    if (mayWait && !isApplied) return;
     if (backlogMs > 0 && (mayWait || isGaining)) {
       if (!mayWait) preparation.lastBacklogMs = backlogMs;
       return this.#run(preparation, versions.rehearse(this.#isStopped));
+    }
+    if (checkDrops !== undefined) {
+      this.#isPostponed = false;
+      if (!isApplied) return;
     }
     raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
   }

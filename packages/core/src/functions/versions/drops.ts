@@ -1,0 +1,43 @@
+import { InvalidArgumentError } from '../../errors.js';
+import type { Item, Model, Store } from '../model.js';
+import { idOf } from '../tables/rows.js';
+import { versionOf } from './chain.js';
+import type { Chain } from './chain.js';
+
+/** The tables of the chain's first model that a later one removes with `'dropIfEmpty'`, each with that model's position. */
+export function tablesToEmpty(chain: Chain): Map<string, number> {
+  const tables = new Map<string, number>();
+  for (const name of chain[0]!.schema?.tables.keys() ?? []) {
+    const position = chain.findIndex(({ schema }) => !schema!.tables.has(name));
+    if (chain[position]?.droppedIfEmpty?.includes(name) === true) tables.set(name, position);
+  }
+  return tables;
+}
+
+/** Throws if `items`, which belong to the chain's first model, have a row that `'dropIfEmpty'` protects. */
+export function checkDrops(chain: Chain, items: readonly Item[], advice: string): void {
+  for (const [name, position] of tablesToEmpty(chain)) {
+    if (!hasRow(items, name)) continue;
+    const [last, next] = [versionOf(chain[position - 1]!), versionOf(chain[position]!)];
+    throw new InvalidArgumentError(
+      `cannot migrate to version ${next}: the table ${name} still has rows; deploy the version that moves them (version ${last} is the last with this table), and let it finish first${advice}`,
+    );
+  }
+}
+
+/** The tables that have rows in `store`, and that `model` removes. */
+export function tablesLosingRows(before: Model, model: Model, store: Store): string[] {
+  const names = [...(before.schema?.tables.keys() ?? [])];
+  return names.filter((name) => !model.schema!.tables.has(name) && hasRow(store.items(), name));
+}
+
+function hasRow(items: readonly Item[], table: string): boolean {
+  const prefix = idOf(table, '');
+  try {
+    // After a split of objects, an item may be a placeholder without a row.
+    return items.some((item) => item.key.startsWith(prefix) && item.state !== undefined);
+  } catch {
+    // The data exists, although an earlier migration rejects it. That must not keep `'drop'` from removing it.
+    return true;
+  }
+}
