@@ -139,7 +139,7 @@ describe('the version of the state machine', () => {
   type Report = Partial<StateMachineVersion> | 'unversioned' | 'unreachable';
   const three = { ...membership, voters: ['1', '2', '3'], addresses: { 1: 'a:1', 2: 'a:2', 3: 'a:3' } };
 
-  /** Node 1 leads. By default, a member runs version 1, supports version 2, and knows nothing of the others. */
+  /** Node 1 leads. By default, a member runs version 1, supports version 2, and unless it leads, knows nothing of the others. */
   function responsesOf(...reports: Report[]): StatusResponse[] {
     return reports.map((report, at) => {
       const id = String(at + 1);
@@ -147,7 +147,7 @@ describe('the version of the state machine', () => {
       const defaults = {
         active: 1,
         latest: 2,
-        waitingFor: three.voters.filter((other) => other !== id),
+        waitingFor: id === '1' ? [] : three.voters.filter((other) => other !== id),
         isHeld: false,
       };
       const stateMachineVersion = report === 'unversioned' ? undefined : { ...defaults, ...report };
@@ -183,6 +183,10 @@ describe('the version of the state machine', () => {
   test("uses the leader's report for an unreachable member", () => {
     expect(footerOf({ waitingFor: ['3'] }, {}, 'unreachable')).toBe(`${switching} is waiting for node 3`);
     expect(footerOf({ waitingFor: [] }, {}, 'unreachable')).toBe(`${switching} is in progress`);
+  });
+
+  test('names a member that has the version, but has not finished its rehearsal', () => {
+    expect(footerOf({ waitingFor: ['3'] }, {}, {})).toBe(`${switching} is waiting for node 3`);
   });
 
   test('is held only while every member with the new version holds it', () => {

@@ -22,9 +22,12 @@ export function clusterVersion(
   if (active >= latest) return { ...common, waitingFor: [], isHeld: false };
 
   const leaderReport = leader?.stateMachineVersion?.latest === latest ? leader.stateMachineVersion : undefined;
-  // A member that is unreachable from here may have reported its version to the leader.
+  // A member that is unreachable from here may have reported its version to the leader. And only the leader knows who
+  // has not finished the rehearsal.
   const waitingFor = memberIds.filter((id) =>
-    reports.has(id) ? reports.get(id)?.latest !== latest : (leaderReport?.waitingFor.includes(id) ?? true),
+    reports.has(id)
+      ? reports.get(id)?.latest !== latest || leaderReport?.waitingFor.includes(id)
+      : (leaderReport?.waitingFor.includes(id) ?? true),
   );
   // One member without the hold releases it.
   const isHeld = versions.every((version) => version.latest < latest || version.isHeld);

@@ -452,7 +452,10 @@ export interface StateMachineVersion {
   readonly active: number;
   /** The newest version that this node has. */
   readonly latest: number;
-  /** The members that delay the switch to `latest`, because they lack it or the leader has not heard from them. */
+  /**
+   * The members that delay the switch to `latest`, because they lack it or the leader has not heard from them. The leader also
+   * lists those that have not finished their rehearsal, for example because a full disk keeps them from catching up.
+   */
   readonly waitingFor: readonly NodeId[];
   /** Whether this node holds the switch, as with `automatic: false`. */
   readonly isHeld: boolean;

@@ -1,6 +1,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { afterEach, describe, expect, test } from 'vitest';
-import { defineObjects, defineStateMachine, structuredCodec } from '../../src/index.js';
+import { defineObjects, defineStateMachine, StorageError, structuredCodec } from '../../src/index.js';
+import { traitsOf } from '../../src/node/machine/traits.js';
 import { watch } from './support/outcome.js';
 import { startTickets, v0, v1, v1With, v2, v2With, v3, v3With } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
@@ -206,4 +207,27 @@ test('a member that is rolled back before the leader notices is not reported as 
   await t.restart(follower, v1);
   await expect(t.propose(leader, 'hold', 'a', '1')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
   expect([errorOfLeader(), t.errors()]).toEqual([expect.stringContaining('rolled back'), []]);
+});
+
+test.each(['cannot store the marker', 'does not finish'])('the status names a member that %s', async (fault) => {
+  await start(v0);
+  const held = v1With({ automatic: false });
+  const machines = new Map(ids.map((id) => [id, held()]));
+  await deployEach((id) => () => machines.get(id)!);
+  const [leader, slow] = [t.node(t.leader()), t.leader() === '3' ? '2' : '3'];
+  const { storage } = t.cluster.member(slow);
+  let recover = (): void => (storage.failAppend = undefined);
+  if (fault === 'does not finish') {
+    const versions = traitsOf(machines.get(slow)!).versions!;
+    const digest = versions.digestMigration.bind(versions);
+    const recovered = new Promise<void>((resolve) => (recover = resolve));
+    versions.digestMigration = (version, isCanceled) => digest(version, isCanceled, recovered);
+  } else {
+    storage.failAppend = () => new StorageError('RAFT_STORAGE_FULL', 'no space left');
+  }
+  watch(leader.propose(['now']));
+  await t.clock.advance(5000);
+  expect(leader.status().stateMachineVersion).toMatchObject({ active: 0, waitingFor: [slow] });
+  recover();
+  await t.clock.until(() => t.versions().every((each) => each === 1), 'the switch', 31_000);
 });

@@ -94,6 +94,7 @@ test('a row that is still uncommitted after the last rehearsal delays the switch
   isDeployed = true;
   await t.clock.until(() => finish !== undefined, 'the last rehearsal', 10_000);
   const leader = t.node(t.leader());
+  expect(leader.status().stateMachineVersion?.waitingFor).toEqual([leader.id]);
   const { storage } = t.cluster.member(leader.id === '1' ? '2' : '1');
   storage.hold();
   watch(leader.propose(script((db) => db.a.set('late', {}))));

@@ -47,15 +47,20 @@ export class MigrationComparison {
     this.#host = host;
   }
 
-  /** Rejects unless these members can switch to `version`. The caller must abort it when this node stops leading. */
-  async run(ids: readonly NodeId[], version: number, signal: AbortSignal): Promise<void> {
+  /**
+   * Rejects unless these members can switch to `version`. The caller must abort it when this node stops leading.
+   *
+   * Meanwhile, `awaited` has the members that delay it. A member with a full disk or a hanging `apply` keeps responding but
+   * never reaches the marker, and a rehearsal of a large state can take minutes, so no short timeout could tell them apart.
+   */
+  async run(ids: readonly NodeId[], version: number, signal: AbortSignal, awaited: Set<NodeId>): Promise<void> {
     const { clock } = this.#host.options;
     const ended = new AbortController();
     const deadline = clock.now() + TIMEOUT_MS;
     const timer = clock.setTimer(deadline, () => ended.abort());
     const unwatch = onAbort(signal, () => ended.abort());
     onAbort(ended.signal, () => timer.cancel());
-    const digests = await this.#collect(ids, version, { deadline, signal: ended.signal }).finally(() => {
+    const digests = await this.#collect(ids, version, awaited, { deadline, signal: ended.signal }).finally(() => {
       unwatch();
       ended.abort();
     });
@@ -72,7 +77,12 @@ export class MigrationComparison {
     }
   }
 
-  async #collect(ids: readonly NodeId[], version: number, limits: OutgoingOptions): Promise<MigrationDigest[]> {
+  async #collect(
+    ids: readonly NodeId[],
+    version: number,
+    awaited: Set<NodeId>,
+    limits: OutgoingOptions,
+  ): Promise<MigrationDigest[]> {
     const { members, options } = this.#host;
     const marker = randomMarker(options.random);
     const digests: Promise<MigrationDigest>[] = [];
@@ -86,7 +96,15 @@ export class MigrationComparison {
         digests.push(outcome.then((each) => digestOf(id, each)));
         digests.at(-1)!.then(resolve, reject);
       });
-    await Promise.all(ids.map(ask));
+    const track = (id: NodeId, stage: Promise<unknown>): void => {
+      const end = (): boolean => awaited.delete(id);
+      awaited.add(id);
+      stage.then(end, end);
+    };
+    const readiness = ids.map(ask);
+    for (const [position, id] of ids.entries()) track(id, readiness[position]!);
+    await Promise.all(readiness);
+    for (const [position, id] of ids.entries()) track(id, digests[position]!);
     await this.#append(entryOf(marker));
     // Report the first failure in the order of the members, so that a retry does not log the same fault again.
     for (const digest of digests) await digest;

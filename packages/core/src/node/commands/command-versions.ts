@@ -87,7 +87,7 @@ function causesOf(version: number, { leaderId, memberVersions }: VersionStatus):
   return causes.length > 0
     ? causes
     : [
-        "all members support it, and it is about to be enabled; try again shortly, or look for migration_failed in the leader's log",
+        "all members support it, and it is about to be enabled; try again shortly, or see the leader's status for what delays the switch",
       ];
 }
 

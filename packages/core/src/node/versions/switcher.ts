@@ -20,7 +20,7 @@ export interface SwitcherHost {
   readonly versions: Versions;
   appliedIndex(): LogIndex;
   /** See `MigrationComparison.run`. */
-  compare(ids: readonly NodeId[], version: number, signal: AbortSignal): Promise<void>;
+  compare(ids: readonly NodeId[], version: number, signal: AbortSignal, awaited: Set<NodeId>): Promise<void>;
   scheduleStep(): void;
   failed(what: string, error: unknown): void;
 }
@@ -31,6 +31,8 @@ interface Preparation {
   readonly version: number;
   /** The members whose results are being compared, or have been. */
   compared: readonly NodeId[];
+  /** The members that have yet to finish the current stage. */
+  readonly awaited: Set<NodeId>;
   readonly ended: AbortController;
   /** The backlog at the start of the last rehearsal that calls did not wait for. */
   lastBacklogMs?: number;
@@ -41,7 +43,7 @@ interface Preparation {
 }
 
 function preparationFor(version: number): Preparation {
-  return { version, compared: [], ended: new AbortController(), isBusy: false };
+  return { version, compared: [], awaited: new Set(), ended: new AbortController(), isBusy: false };
 }
 
 /**
@@ -120,7 +122,9 @@ export class Switcher {
     return {
       active,
       latest,
-      waitingFor: members.filter(([, version]) => !supportsVersion(version ?? 0, needed)).map(([id]) => id),
+      waitingFor: members
+        .filter(([id, version]) => !supportsVersion(version ?? 0, needed) || this.#preparation?.awaited.has(id))
+        .map(([id]) => id),
       isHeld: isHeld(options, versions),
       ...(error !== undefined && { error }),
       ...(failingAlarms > 0 && { failingAlarms }),
@@ -149,9 +153,10 @@ export class Switcher {
    * Even then, it holds back commands to check the tables of `'dropIfEmpty'`, so that no row can arrive before the switch.
    */
   #prepare(preparation: Preparation, now: number): void {
-    const { appliedIndex, raft, versions } = this.#host;
-    const { ended, version } = preparation;
+    const { appliedIndex, options, raft, versions } = this.#host;
+    const { awaited, ended, version } = preparation;
     this.#isPostponed = true;
+    awaited.clear();
     if (now < (preparation.beginsAt ?? now)) return;
     preparation.beginsAt = undefined;
     const isApplied = appliedIndex() >= raft.lastIndex;
@@ -169,8 +174,9 @@ export class Switcher {
       .some((latest) => latest > version && latest !== latestOf(versions));
     if ((versions.isUsed() || maySkip) && ids.length > 1 && ids.some((id) => !preparation.compared.includes(id))) {
       preparation.compared = ids;
-      return this.#run(preparation, this.#host.compare(ids, version, ended.signal));
+      return this.#run(preparation, this.#host.compare(ids, version, ended.signal, awaited));
     }
+    awaited.add(options.raft.id);
     const backlogMs = versions.backlogMs();
     // The first call after the restart of a single node must see the new version.
     const mayWait = backlogMs <= MAX_WAIT_MS || ids.length === 1;
@@ -186,6 +192,7 @@ export class Switcher {
       this.#isPostponed = false;
       if (!isApplied) return;
     }
+    awaited.clear();
     raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
   }
 
