@@ -118,7 +118,7 @@ class Run {
     });
     while (failures.length === 0 && this.#events.isDue(end)) {
       this.#events.runNext();
-      // An alarm is proposed only after it has been tried on a copy.
+      // An overdue alarm is proposed only after it has been tried on a copy.
       await new Promise<void>((resolve) => this.#clock.defer(resolve));
       await alarms;
     }

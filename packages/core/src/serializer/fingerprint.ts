@@ -65,23 +65,6 @@ function partsOf(value: object): ArrayLike<unknown> {
   return parts;
 }
 
-/** Whether a value has at most `limit` keys and values, at any depth. A long string counts as several. */
-export function isSmall(root: unknown, limit: number): boolean {
-  const objects = new Set<object>([[root]]);
-  let size = 0;
-  for (const object of objects) {
-    const parts = partsOf(object);
-    size += isBinary(object) ? object.byteLength / 100 : parts.length;
-    for (let at = 0; at < parts.length && size <= limit; at++) {
-      const part = parts[at];
-      if (isObject(part)) objects.add(part);
-      else if (typeof part === 'string') size += Math.floor(part.length / 100);
-    }
-    if (size > limit) return false;
-  }
-  return true;
-}
-
 export function hashText(text: string, seed: number = 0): number {
   let hash = seed;
   for (let at = 0; at < text.length; at++) hash = mix(hash, text.charCodeAt(at));

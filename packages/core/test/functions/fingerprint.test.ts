@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fingerprint, isSmall } from '../../src/serializer/fingerprint.js';
+import { fingerprint } from '../../src/serializer/fingerprint.js';
 import { finish } from '../../src/serializer/slices.js';
 
 const of = (value: unknown): number => finish(fingerprint(value));
@@ -36,19 +36,11 @@ test('sharing neither changes a fingerprint nor multiplies the work, and cycles 
   for (let depth = 0; depth < 100; depth++) shared = [shared, shared];
   (shared as unknown[]).push(shared);
   expect(of(shared)).toBe(of(structuredClone(shared)));
-  expect(isSmall(shared, 1000)).toBe(true);
 });
 
 test('the fingerprint of a value is fixed, because members of different releases compare it', () => {
   expect(of({ a: [1, 'b', null], c: new Map([[new Date(2), Uint8Array.of(3)]]) })).toBe(160_608_358);
 });
-
-test.each([['x'.repeat(2000)], [new Uint8Array(2000)], [Array.from({ length: 20 })]])(
-  'isSmall counts nested data (%#)',
-  (value) => {
-    expect([isSmall({ value }, 10), isSmall({ value }, 30)]).toEqual([false, true]);
-  },
-);
 
 test('long strings and byte arrays are hashed in slices', () => {
   for (const value of ['x'.repeat(2 ** 20), new Uint8Array(2 ** 20)])

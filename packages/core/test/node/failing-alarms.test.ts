@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { defineObjects, defineStateMachine } from '../../src/index.js';
+import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
 import type { CommandContext } from '../../src/index.js';
 import { startTickets, v2, v2With, v3, v3With } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
@@ -19,10 +19,10 @@ function renew(account: Account): void {
 }
 
 /** The calls have a key, which a single state ignores. */
-async function start(define: unknown, padding = 0, run = renew, ids?: string[]) {
+async function start(define: unknown, run = renew, ids?: string[]) {
   const release = (define as (definition: object) => () => object)({
     version: 1,
-    initial: { charges: 0, email: null, padding: Array.from({ length: padding }, () => 0) },
+    initial: { charges: 0, email: null },
     commands: {
       open(this: CommandContext, account: Account) {
         account.renewAt = this.now + 50;
@@ -40,19 +40,18 @@ async function start(define: unknown, padding = 0, run = renew, ids?: string[]) 
 
 describe('an alarm that throws', () => {
   test.each([
-    ['an object', defineObjects, 6000, 0],
-    ['a small state', defineStateMachine, 0, 0],
-    ['a large state', defineStateMachine, 6000, 1],
-  ])('does not repeat its changes to %s, and runs once the data is repaired', async (_, define, padding, kept) => {
-    await start(define, padding);
-    await t.clock.advance(11_000);
+    ['an object', defineObjects],
+    ['a single state', defineStateMachine],
+  ])('does not repeat its changes to %s, and runs once the data is repaired', async (_, define) => {
+    await start(define);
+    await t.clock.advance(2000);
     await t.run(t.node(t.leader()).transferLeadership());
     await t.clock.advance(1000);
-    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(kept), 1]);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(1), 1]);
     expect(t.logged('alarm_failed')[0]?.message).toContain('toLowerCase');
     await t.propose('1', 'repair', 'a');
     await t.clock.advance(2000);
-    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(kept + 1), undefined]);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(2), undefined]);
   });
 
   test.each([defineObjects, defineStateMachine])(
@@ -61,16 +60,17 @@ describe('an alarm that throws', () => {
       await start(define);
       await t.clock.advance(100);
       await expect(t.propose('1', '$alarm', 'a')).rejects.toThrow('toLowerCase');
-      expect(await t.readAll('charges', 'a')).toEqual(thrice(1));
+      expect(await t.readAll('charges', 'a')).toEqual(thrice(2));
     },
   );
 
   test('is not tried by a new leader before that has applied its log', async () => {
-    const release = await start(defineObjects, 0, renew, ['1']);
+    const release = await start(defineObjects, renew, ['1']);
     await t.propose('1', 'repair', 'a');
     await t.run(t.node('1').snapshot());
     await t.restart('1', release, { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 });
     await t.propose('1', 'clear', 'a');
+    await t.clock.advance(100);
     await t.run(t.node('1').stop());
     await t.clock.advance(1000);
     const { storage } = t.cluster.member('1');
@@ -79,11 +79,20 @@ describe('an alarm that throws', () => {
       new Promise((resolve) => void t.clock.setTimer(t.clock.now() + 50, () => resolve(entries(...range))));
     await t.restart('1', release);
     await t.clock.advance(1000);
-    expect([await t.read('1', 'charges', 'a'), failing()]).toEqual([0, 1]);
+    expect([await t.read('1', 'charges', 'a'), failing()]).toEqual([1, 1]);
+  });
+
+  test('after it has dropped a bad record gets to the records with the same deadline', async () => {
+    await start(defineStateMachine, (account) => {
+      if (++account.charges <= 3) throw new Error('bad record');
+      delete account.renewAt;
+    });
+    await t.clock.advance(2000);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(4), undefined]);
   });
 
   test('after it has moved its deadline runs once per deadline', async () => {
-    await start(defineObjects, 0, (account) => {
+    await start(defineObjects, (account) => {
       account.renewAt! += 1000;
       renew(account);
     });
@@ -95,11 +104,56 @@ describe('an alarm that throws', () => {
   });
 });
 
-test('a large state is not copied for an alarm that works', async () => {
+test.each([defineObjects, defineStateMachine])('an alarm that works is not tried on a copy: %o', async (define) => {
   let runs = 0;
-  await start(defineStateMachine, 6000, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
+  await start(define, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
   await t.clock.advance(2500);
   expect(runs).toBe(3);
+});
+
+test('a new leader tries an overdue alarm on a copy only once', async () => {
+  let runs = 0;
+  const release = await start(defineObjects, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
+  t.skewAll(9500);
+  await t.propose('1', 'repair', 'a');
+  await t.restart('1', release);
+  await t.clock.advance(100);
+  // Ten deadlines have passed.
+  expect(runs).toBe(10 + 1);
+});
+
+describe('a table alarm with a fixed deadline', () => {
+  type Rows = { set(key: string, row: object): unknown; delete(key: string): unknown };
+
+  async function startBatches(step: (rows: Rows, run: number) => void): Promise<void> {
+    const release = defineTables({
+      version: 1,
+      tables: { jobs: table<{ runs: number }>(), rows: table<object>() },
+      commands: {
+        fill(db) {
+          for (let at = 0; at < 2200; at++) db.rows.set(String(at), {});
+          db.jobs.set('purge', { runs: 0 });
+        },
+      },
+      queries: { runs: (db) => db.jobs.get('purge')!.runs },
+      alarms: {
+        jobs: { at: ({ runs }) => (runs < 1100 ? 0 : undefined), run: (db, job) => step(db.rows, job.runs++) },
+      },
+    });
+    t = await startTickets(release, ['1']);
+    await t.propose('1', 'fill');
+    await t.clock.advance(2000);
+  }
+
+  test('deletes rows in batches without a backoff or a report', async () => {
+    await startBatches((rows, run) => [2 * run, 2 * run + 1].forEach((at) => rows.delete(String(at))));
+    expect([await t.read('1', 'runs'), t.errors()]).toEqual([1100, []]);
+  });
+
+  test('backs off if it writes as many rows as it deletes, and the report names the fix', async () => {
+    await startBatches((rows, run) => rows.delete(String(run)));
+    expect([await t.read('1', 'runs'), t.errors()]).toEqual([5, [expect.stringContaining('to this.now + 1')]]);
+  });
 });
 
 test.each([
@@ -115,13 +169,28 @@ test.each([
   expect(failing()).toBe(1);
 });
 
+test('an alarm that is due again as soon as it has run is reported and slowed down', async () => {
+  function run(this: CommandContext, account: Account): void {
+    account.charges++;
+    account.renewAt = this.now;
+  }
+  await start(defineObjects, run, ['1']);
+  // Each command gets a later time than the leader saw when it decided to propose it.
+  const node = t.node('1');
+  const propose = node.propose.bind(node);
+  node.propose = (call) => (t.clock.stall(1), propose(call));
+  await t.clock.advance(3000);
+  expect(t.errors()).toEqual([expect.stringContaining('still in the past')]);
+  expect(await t.read('1', 'charges', 'a')).toBeLessThan(1030);
+});
+
 test('an alarm whose next deadline passes before each run has ended is not reported', async () => {
   function run(this: CommandContext, account: Account): void {
     if (++account.charges > 1100) delete account.renewAt;
     else account.renewAt = this.now + 1;
     t.clock.stall(2);
   }
-  await start(defineObjects, 0, run, ['1']);
+  await start(defineObjects, run, ['1']);
   await t.clock.advance(20_000);
   expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([1101, []]);
 });
@@ -144,7 +213,7 @@ test.each([defineObjects, defineStateMachine])(
       account.charges += (account.url ??= new URL('x:y')).pathname.length;
       account.renewAt! += 1000;
     }
-    await start(define, 0, run, ['1']);
+    await start(define, run, ['1']);
     await t.clock.advance(2500);
     expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([3, []]);
   },

@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '../../errors.js';
-import { isSmall } from '../../serializer/fingerprint.js';
+import type { LogTime } from '../../node/machine/log-time.js';
 import { requireSync } from '../../util/callbacks.js';
 import { keepCode } from '../../util/kept-code.js';
 import { runCommand } from '../calls.js';
@@ -8,27 +8,24 @@ import { isLooseCopy } from '../format.js';
 import type { Model, Store } from '../model.js';
 import { ALARM, deadlineOf } from './alarm-command.js';
 
-/** A single state with more keys and values than this takes too long to copy for every alarm. */
-const MAX_COPIED_VALUES = 5000;
-/** An election does not delay an alarm by this long, so it may have thrown under the previous leader. */
-const LONG_OVERDUE_MS = 10_000;
-
-interface Attempt {
-  readonly now: number;
-  readonly deadline: number;
-  /** Whether the last attempt of this leader threw. */
-  readonly hasThrown: boolean;
-}
+/** An alarm that drops one bad record with each throw gets this many runs on a copy to get past them. */
+const MAX_TRIAL_RUNS = 32;
 
 /** The state of one version, as the alarms of one leader see it. */
 export class AlarmSource {
   readonly #model: Model;
   readonly #store: Store;
-  #isLarge = false;
+  readonly #time: LogTime;
 
-  constructor({ model, store }: { readonly model: Model; readonly store: Store }) {
+  constructor({ model, store, time }: { readonly model: Model; readonly store: Store; readonly time: LogTime }) {
+    this.#time = time;
     this.#model = model;
     this.#store = store;
+  }
+
+  /** The `this.now` of the last command. */
+  get loggedTime(): number {
+    return this.#time.now;
   }
 
   keys(): string[] {
@@ -52,32 +49,36 @@ export class AlarmSource {
     return this.#model.isKeyed ? [ALARM, key] : [ALARM];
   }
 
+  /** Whether most of these changed rows are gone, so that the tables have shrunk. */
+  hasShrunk(changed: readonly string[]): boolean {
+    if (this.#model.schema === undefined) return false;
+    return 2 * changed.filter((id) => this.#store.get(id) === undefined).length > changed.length;
+  }
+
   /**
-   * Rejects if the alarm would throw without moving its deadline, so that each retry would repeat its changes. Undoing them
+   * Rejects if the alarm would keep throwing without moving its deadline, so that each retry would repeat its changes. Undoing them
    * when the command is applied is not an option: earlier releases keep them, so the replicas would diverge.
    */
-  async tryOnCopy(key: string, attempt: Attempt): Promise<void> {
+  async tryOnCopy(key: string, now: number, hasThrown: boolean): Promise<void> {
     const { definition, format, isKeyed, schema } = this.#model;
     // With tables, a command that throws changes nothing.
     if (schema !== undefined) return;
-    const copy = isKeyed || this.#isWorthCopying(attempt) ? await this.#store.copy(key) : undefined;
+    const copy = await this.#store.copy(key);
     if (copy === undefined) return;
     // A correct alarm can throw on such a copy.
-    if (isLooseCopy(copy) && !attempt.hasThrown) return;
-    const context = Object.freeze({ now: attempt.now, ...(isKeyed && { delete() {} }) });
+    if (isLooseCopy(copy) && !hasThrown) return;
+    const context = Object.freeze({ now, ...(isKeyed && { delete() {} }) });
     const before = this.#deadlineOfCopy(copy);
-    if (before === undefined || before > attempt.now) return;
+    if (before === undefined || before > now) return;
     const run = (): void => void requireSync(definition.alarm!.run.call(context, copy), 'alarm.run');
-    const result = runCommand(format, ALARM, run, () => missingFields(definition.initial, copy)[0]);
-    if (result instanceof CommandRejectedError && (this.#deadlineOfCopy(copy) ?? before) === before)
-      throw keepCode(result, result.cause);
-  }
-
-  #isWorthCopying({ deadline, hasThrown, now }: Attempt): boolean {
-    // Measuring a large state is itself slow, so the answer is kept.
-    if (this.#isLarge) return hasThrown;
-    this.#isLarge = !isSmall(this.#store.get('')!.state, MAX_COPIED_VALUES);
-    return !this.#isLarge || hasThrown || now > deadline + LONG_OVERDUE_MS;
+    let first: CommandRejectedError | undefined;
+    for (let runs = 1; ; runs++) {
+      const result = runCommand(format, ALARM, run, () => missingFields(definition.initial, copy)[0]);
+      if (!(result instanceof CommandRejectedError) || (this.#deadlineOfCopy(copy) ?? before) !== before) return;
+      // Later runs see the changes of earlier ones, so their errors can mislead.
+      first ??= result;
+      if (runs === MAX_TRIAL_RUNS) throw keepCode(first, first.cause);
+    }
   }
 
   /** Undefined if `at` throws, which says nothing about the original. */

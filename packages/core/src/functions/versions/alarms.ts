@@ -33,9 +33,11 @@ interface Attempts {
   /** How often in a row it has moved the deadline to a time that had already passed. */
   readonly overdueRuns: number;
   readonly hasThrown: boolean;
+  /** Whether it may have thrown unnoticed: under an earlier leader, or in a proposal with an unknown outcome. */
+  readonly mayHaveThrown: boolean;
 }
 
-const NO_ATTEMPTS: Attempts = { runs: 0, overdueRuns: 0, hasThrown: false };
+const NO_ATTEMPTS: Attempts = { runs: 0, overdueRuns: 0, hasThrown: false, mayHaveThrown: false };
 
 interface Alarm {
   readonly key: string;
@@ -45,10 +47,14 @@ interface Alarm {
   readonly attempts: Attempts;
   /** The position in the heap, or undefined while the command is in flight. */
   position: number | undefined;
+  /** Set when the command is applied. */
+  applied?: { readonly now: number; readonly hasShrunk: boolean };
 }
 
 export interface Alarms {
   failing(): number;
+  /** Wraps the execution of the alarm command. */
+  observe(key: unknown, execute: () => unknown): unknown;
   readonly stop: () => void;
 }
 
@@ -72,6 +78,7 @@ export function attachAlarms(context: AlarmContext, state: VersionedState): Alar
   setRole(context.node.status());
   return {
     failing: () => alarms?.failing ?? 0,
+    observe: (key, execute) => (alarms === undefined ? execute() : alarms.observe(key, execute)),
     stop() {
       unsubscribe();
       changes.observers.delete(observer);
@@ -92,6 +99,8 @@ class LeaderAlarms {
   /** The objects that existed at the start and have not been looked at. Undefined before the first step. */
   #unseen: string[] | undefined;
   readonly #changed = new Set<string>();
+  /** Present while an alarm command is executed. */
+  #changedByRun: string[] | undefined;
   /** The objects whose `run` fails, and those whose `at` fails. */
   readonly #failing = new Set<string>();
   readonly #withoutDeadline = new Set<string>();
@@ -115,9 +124,22 @@ class LeaderAlarms {
   }
 
   changed(scope: Scope): void {
-    if (typeof scope !== 'string' || !this.#source.hasAlarm(scope)) return;
+    if (typeof scope !== 'string') return;
+    this.#changedByRun?.push(scope);
+    if (!this.#source.hasAlarm(scope)) return;
     if (this.#changed.size === 0) this.#wakeIn(this.#collectMs);
     this.#changed.add(scope);
+  }
+
+  /** Notes what only this command did. By the time its proposal resolves, later commands have been applied too. */
+  observe(key: unknown, execute: () => unknown): unknown {
+    const alarm = this.#byKey.get(key as string);
+    if (alarm === undefined || alarm.position !== undefined) return execute();
+    const changed = (this.#changedByRun = []);
+    const result = execute();
+    this.#changedByRun = undefined;
+    alarm.applied = { now: this.#source.loggedTime, hasShrunk: this.#source.hasShrunk(changed) };
+    return result;
   }
 
   stop(): void {
@@ -137,16 +159,18 @@ class LeaderAlarms {
   #step(): void {
     const { clock } = this.#context;
     const startedAt = clock.now();
-    const unseen = (this.#unseen ??= this.#source.keys().toReversed());
     this.#wakeAt = Number.POSITIVE_INFINITY;
+    // Wait for the entries of earlier leaders, whose times show which alarms may have run.
+    if (this.#unseen === undefined && this.#logTime() === undefined) return this.#wakeIn(MIN_COLLECT_MS);
+    const unseen = (this.#unseen ??= this.#source.keys().toReversed());
     for (const key of this.#changed) {
       this.#changed.delete(key);
-      this.#update(key);
+      this.#update(key, unseen.length > 0);
       if (clock.now() > startedAt + SLICE_MS) break;
     }
     const refreshedAt = clock.now();
     this.#collectMs = Math.min(MAX_COLLECT_MS, Math.max(MIN_COLLECT_MS, REST_FACTOR * (refreshedAt - startedAt)));
-    while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!);
+    while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!, true);
     const now = this.#logTime();
     if (now === undefined) return this.#wakeIn(MIN_COLLECT_MS);
     const sliceEnd = clock.now() + SLICE_MS;
@@ -178,7 +202,7 @@ class LeaderAlarms {
     return (this.#lastTime = Math.floor(now));
   }
 
-  #update(key: string): void {
+  #update(key: string, isInherited: boolean): void {
     const alarm = this.#byKey.get(key);
     // The object is looked at again when its command has finished.
     if (alarm !== undefined && alarm.position === undefined) return;
@@ -188,7 +212,8 @@ class LeaderAlarms {
     if (alarm !== undefined && alarm.dueAt <= alarm.deadline && alarm.deadline < deadline && deadline < Infinity)
       return void (alarm.deadline = deadline);
     if (alarm !== undefined) this.#heap.remove(alarm.position!);
-    this.#schedule(key, deadline);
+    const mayHaveThrown = isInherited && deadline <= this.#source.loggedTime;
+    this.#schedule(key, deadline, deadline, mayHaveThrown ? { ...NO_ATTEMPTS, mayHaveThrown } : NO_ATTEMPTS);
   }
 
   #schedule(key: string, deadline: number, dueAt = deadline, attempts = NO_ATTEMPTS): void {
@@ -219,7 +244,8 @@ class LeaderAlarms {
     alarm.position = undefined;
     this.#inFlight++;
     try {
-      await this.#source.tryOnCopy(key, { now: startedAt, deadline, hasThrown: attempts.hasThrown });
+      if (attempts.hasThrown || attempts.mayHaveThrown)
+        await this.#source.tryOnCopy(key, startedAt, attempts.hasThrown);
       if (!this.#isStopped) await node.propose(this.#source.commandOf(key));
     } catch (error) {
       // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.
@@ -235,27 +261,34 @@ class LeaderAlarms {
     this.#reschedule(alarm, outcome, startedAt);
   }
 
-  #reschedule({ attempts, deadline: previous, key }: Alarm, outcome: Outcome, startedAt: number): void {
+  #reschedule({ applied, attempts, deadline: previous, key }: Alarm, outcome: Outcome, startedAt: number): void {
     const deadline = this.#deadlineOf(key);
     const now = this.#logTime() ?? startedAt;
     const hasThrown = outcome === 'threw';
+    const fresh = { ...NO_ATTEMPTS, hasThrown, mayHaveThrown: outcome === 'unknown' };
     // The run could not have handled a deadline that has passed only since. The clock may also have stepped back.
-    if (deadline > Math.min(now, startedAt))
-      return this.#schedule(key, deadline, deadline, { ...NO_ATTEMPTS, hasThrown });
+    if (deadline > Math.min(now, applied?.now ?? startedAt)) return this.#schedule(key, deadline, deadline, fresh);
+    // Deleting in batches must come to an end. Other writes prove nothing: a run that forgets to move its deadline has them too.
+    if (applied?.hasShrunk === true) return this.#schedule(key, deadline, deadline, fresh);
     if (deadline !== previous) {
       const overdueRuns = attempts.overdueRuns + 1;
       const problem = `its deadline is still in the past after ${RUNAWAY_RUNS} runs; set it from this.now, in milliseconds`;
       if (overdueRuns === RUNAWAY_RUNS) this.#report(key, new Error(problem));
       const dueAt = overdueRuns < RUNAWAY_RUNS ? deadline : now + MIN_RETRY_MS;
-      return this.#schedule(key, deadline, dueAt, { runs: 0, overdueRuns, hasThrown });
+      return this.#schedule(key, deadline, dueAt, { ...fresh, overdueRuns });
     }
-    if (outcome === 'unknown') return this.#schedule(key, deadline, now + POLL_MS, attempts);
+    if (outcome === 'unknown')
+      return this.#schedule(key, deadline, now + POLL_MS, { ...attempts, mayHaveThrown: true });
     const runs = attempts.runs + 1;
-    const problem = `its deadline has not moved after ${STUCK_RUNS} runs; alarm.run must handle everything that is due`;
+    const problem = `its deadline has not moved after ${STUCK_RUNS} runs; alarm.run must handle everything that is due, or move the deadline to this.now + 1 to continue later`;
     if (!hasThrown && runs === STUCK_RUNS) this.#report(key, new Error(problem));
     // Commands wait while a large state is copied, so a slow attempt is followed by a long rest.
     const delayMs = Math.max(MIN_RETRY_MS * 2 ** attempts.runs, hasThrown ? RETRY_REST_FACTOR * (now - startedAt) : 0);
-    this.#schedule(key, deadline, now + Math.min(MAX_RETRY_MS, delayMs), { ...attempts, runs, hasThrown });
+    this.#schedule(key, deadline, now + Math.min(MAX_RETRY_MS, delayMs), {
+      ...fresh,
+      runs,
+      overdueRuns: attempts.overdueRuns,
+    });
   }
 
   /** Logs at most once per second, because one bug can affect every object. */

@@ -48,7 +48,10 @@ export function createVersionedMachine(chain: Chain): object {
     // The command was proposed just before the switch that removed it.
     if (!Object.hasOwn(model.commands, name)) return new CommandRejectedError(unavailable('commands', name));
     if (!model.isKeyed) changes.report('');
-    const result = store.execute(name, args);
+    const result =
+      name === ALARM && alarms !== undefined
+        ? alarms.observe(model.isKeyed ? args[0] : '', () => store.execute(name, args))
+        : store.execute(name, args);
     return state.version > 0 && result instanceof CommandRejectedError ? keepCode(result, result.cause) : result;
   }
 

@@ -22,8 +22,8 @@ export interface Alarm<State, Context = CommandContext> {
   readonly at: (state: State) => number | undefined;
   /**
    * Runs as a command once `this.now` has reached the deadline. It should handle everything that is due. If the deadline
-   * does not move, it runs again, with a backoff of up to a minute. The leader first tries it on a copy, and does not
-   * propose it while it throws without moving the deadline.
+   * does not move, it runs again, with a backoff of up to a minute. Once it has thrown, the leader first tries it on a
+   * copy, and does not propose it while it keeps throwing without moving the deadline.
    */
   readonly run: (this: Context, state: State) => void;
 }

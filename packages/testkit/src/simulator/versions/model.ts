@@ -26,10 +26,13 @@ export const switchKindOf = (configuration: Entry): 'initial' | 'migrate' | unde
 
 export const isMigration = (configuration: Entry): boolean => switchKindOf(configuration) === 'migrate';
 
+/** The first throw at a deadline keeps its changes, and so does a proposal that a deposed leader forwards to its successor. */
+const MAX_THROWS = 3;
+
 interface ModelOptions extends RuleOptions {
   /** `emptyIndex` is the last index at which there was no object. */
   readonly onSwitch?: (entry: Entry, emptyIndex: LogIndex) => void;
-  /** Called when an alarm throws. `repeated` means that it was stuck before, and that nothing has repaired it since. */
+  /** Called when an alarm throws. `repeated` means that it has thrown too often at this deadline, and that nothing has repaired it since. */
   readonly onThrow?: (index: LogIndex, kind: 'moved' | 'stuck' | 'repeated') => void;
 }
 
@@ -44,7 +47,7 @@ export class Model implements Machine {
   #isUsed = false;
   #emptyIndex: LogIndex = 0;
   /** The alarms that have thrown without moving their deadline, and would do so again. A single state has no key. */
-  readonly #stuck = new Set<Key | undefined>();
+  readonly #stuck = new Map<Key | undefined, { at: number; throws: number }>();
 
   constructor(ledger: Ledger, options: ModelOptions) {
     this.#ledger = ledger;
@@ -57,7 +60,6 @@ export class Model implements Machine {
       if (index > this.#ledger.committedIndex) return { index };
       while (this.#index < index) this.#pass(this.#ledger.committed(++this.#index)!.entry);
       const result = this.#execute(parse(command));
-      for (const key of this.#stuck) if (this.#boxOfAlarm(key)?.jam?.retryMs !== 0) this.#stuck.delete(key);
       return result instanceof CommandRejectedError ? result : { index, result };
     });
   }
@@ -83,6 +85,10 @@ export class Model implements Machine {
   }
 
   #pass(entry: Entry): void {
+    for (const [key, { at }] of this.#stuck) {
+      const box = this.#boxOfAlarm(key);
+      if (box?.jam?.retryMs !== 0 || deadlineOf(box) !== at || at > this.#now) this.#stuck.delete(key);
+    }
     const time = timeOf(entry) ?? this.#now;
     if (time > this.#now || time < this.#now - MAX_STEP_BACK_MS) this.#now = time;
     if (this.#boxes.size === 0) this.#emptyIndex = entry.index - 1;
@@ -125,8 +131,9 @@ export class Model implements Machine {
       return undefined;
     } catch (error) {
       const isStuck = box.jam?.retryMs === 0;
-      this.#options.onThrow?.(this.#index, this.#stuck.has(key) ? 'repeated' : isStuck ? 'stuck' : 'moved');
-      if (isStuck) this.#stuck.add(key);
+      const throws = (this.#stuck.get(key)?.throws ?? 0) + 1;
+      this.#options.onThrow?.(this.#index, throws > MAX_THROWS ? 'repeated' : isStuck ? 'stuck' : 'moved');
+      if (isStuck) this.#stuck.set(key, { at: deadlineOf(box)!, throws });
       return new CommandRejectedError(error);
     }
   }

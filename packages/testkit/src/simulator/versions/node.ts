@@ -45,7 +45,7 @@ const situations = [
   'alarmsFired',
   'alarmsWithoutEffect',
   'alarmsWithheld',
-  'alarmsJammedInFlight',
+  'alarmsJammed',
   'alarmsMovedAndThrown',
   'alarmsRepaired',
   'fastClocksOverruled',
@@ -326,7 +326,7 @@ export class Versions implements VersionedRun {
       onSwitch: (entry, emptyIndex) => this.#migrations.checkSwitch(entry, emptyIndex),
       onThrow: (index, kind) => {
         must(kind !== 'repeated', () => `the alarm at ${index} repeats the effects of an alarm that threw`);
-        this.#count(kind === 'stuck' ? 'alarmsJammedInFlight' : 'alarmsMovedAndThrown');
+        this.#count(kind === 'stuck' ? 'alarmsJammed' : 'alarmsMovedAndThrown');
       },
     });
     await replay(model, applied, async ({ command }, result) => {
