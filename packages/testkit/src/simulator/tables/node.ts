@@ -169,7 +169,7 @@ export class TablesRun implements VersionedRun {
   #drawCommand(): unknown[] {
     const rng = this.#rng;
     const drawn = rng.chance(this.#listShare)
-      ? rng.pick(['cancel', 'collect', 'discount', 'roundUp'] as const)
+      ? rng.pick(['cancel', 'collect', 'audit', 'discount', 'roundUp'] as const)
       : rng.pick(['deposit', 'order', 'order'] as const);
     const name = SINCE[drawn] <= this.#release ? drawn : 'deposit';
     const delayMs = Math.floor(rng.spread(20, LAST_DEADLINE_MS));

@@ -9,7 +9,7 @@ import type { AnyMachine } from '../node/clients/tagged.js';
 export const NEWEST = 3;
 export const USERS: readonly string[] = 'a b c d e f g h i j'.split(' ');
 /** The version that introduced each command. */
-export const SINCE = { deposit: 0, order: 1, cancel: 1, collect: 1, discount: 2, roundUp: 3 } as const;
+export const SINCE = { deposit: 0, order: 1, cancel: 1, collect: 1, audit: 1, discount: 2, roundUp: 3 } as const;
 
 export interface Row {
   amount: number;
@@ -56,6 +56,14 @@ export function refund(db: Shop, order: Order, key: string): number {
   return credit(db, order.user, order.amount);
 }
 
+/** Recurses until the stack overflows, usually inside `db`. The padding makes that take only a few hundred calls. */
+function descend(db: Shop, user: string, ..._padding: unknown[]): never {
+  db.orders.list({ index: 'byUser', match: [user], limit: 1 });
+  db.wallets.get(user)!.amount++;
+  return descend(db, user, ...PADDING);
+}
+const PADDING = Array.from({ length: 200 });
+
 export const commands: Readonly<Record<keyof typeof SINCE, ShopCommand>> = {
   deposit: credit,
   order(db, user, amount, id, delayMs) {
@@ -68,6 +76,10 @@ export const commands: Readonly<Record<keyof typeof SINCE, ShopCommand>> = {
     credit(db, user, amount);
     const { items } = db.wallets.list({ index: 'byAmount', reverse: true, limit: 3 });
     return items.map(({ key }) => [key, credit(db, key, -2 * amount)]);
+  },
+  audit(db, user) {
+    credit(db, user, 1);
+    return descend(db, user);
   },
   discount(db, user, amount) {
     const { items } = db.orders.list({ index: 'byAmount', from: amount, limit: 3 });

@@ -25,7 +25,7 @@ export interface Box {
   journal: string[];
   /** The earliest comes first. */
   reminders: Reminder[];
-  /** While this is set, the alarm charges a fee and throws. Unless `retryMs` is 0, it first moves the deadline. */
+  /** While this is set, the alarm charges a fee, and throws or overflows the stack. Unless `retryMs` is 0, it first moves the deadline. */
   jam?: { readonly retryMs: number };
 }
 
@@ -58,6 +58,8 @@ export const deadlineOf = ({ reminders }: Box): number | undefined => reminders[
 
 export const earliest = (boxes: readonly Box[]): Box | undefined =>
   boxes.filter((box) => deadlineOf(box) !== undefined).toSorted((a, b) => deadlineOf(a)! - deadlineOf(b)!)[0];
+
+const overflowStack = (): number => overflowStack() + 1;
 
 /** What one version does to a box. Commands return the last two lines, so a result also shows what came before it. */
 export class Rules {
@@ -104,6 +106,7 @@ export class Rules {
     if (box.jam !== undefined) {
       this.#write(box, 'fee', now);
       if (box.jam.retryMs > 0) for (const one of box.reminders) one.at = Math.max(one.at, now + box.jam.retryMs);
+      if (now % 2 === 0) overflowStack();
       throw new Error('the box is jammed');
     }
     let reminder: Reminder;
