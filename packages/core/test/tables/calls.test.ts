@@ -148,6 +148,30 @@ test('a change to the argument of set is reported, unless that is a row or is se
   expect(t.logged('change_not_stored')).toMatchObject([{ message: expect.stringContaining('b["k"] does not have') }]);
 });
 
+describe('a change to a row that another function has replaced', () => {
+  const touch = (db: Db) => db.a.set('x', { ...db.a.get('x'), touched: true });
+
+  test.each<[string, boolean, (db: Db, row: Row) => unknown]>([
+    ['follows the set', true, (db, row) => [touch(db), row.n++]],
+    ['follows an earlier change', true, (db, row) => [row.n++, touch(db), row.n++]],
+    ['lies between two sets', true, (db, row) => [touch(db), row.n++, touch(db)]],
+    ['is nested', true, (db, row) => [(row.tags = []), touch(db), row.tags.push('new')]],
+    ['deletes a property', true, (db, row) => [(row.tag = 1), touch(db), delete row.tag]],
+    ['precedes the set', false, (db, row) => [row.n++, touch(db)]],
+    ['is overwritten on purpose', false, (db, row) => [row.n++, db.a.set('x', { n: 7 })]],
+    ['is set afterward', false, (db, row) => [touch(db), row.n++, db.a.set('x', row)]],
+    ['is copied afterward', false, (db, row) => [touch(db), row.n++, db.a.set('x', { ...row, more: 1 })]],
+    ['moves to another table', false, (db, row) => [touch(db), row.n++, db.b.set('x', row)]],
+    ['is followed by a delete', false, (db, row) => [touch(db), row.n++, db.a.delete('x')]],
+    ['made the row invalid', false, (db, row) => [(row.n = new Date(0)), db.a.set('x', { n: 7 })]],
+  ])('and which %s is reported: %s', async (_, isLost, change) => {
+    await start();
+    await write((db) => void change(db, db.a.get('x')));
+    const reported = t.logged('change_not_stored').map(({ message }) => message.includes('a["x"]'));
+    expect(reported).toEqual(isLost ? [true] : []);
+  });
+});
+
 test('the search for a change after set cannot reject a command', async () => {
   await start();
   await write((db) => {

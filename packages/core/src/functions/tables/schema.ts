@@ -5,6 +5,7 @@ import { checkDeadline } from '../versions/deadline.js';
 import { positionOf } from './positions.js';
 import { keyOf, nameOf, tableOf } from './rows.js';
 import type { RowFormat } from './rows.js';
+import { requireStackSpace } from './stack.js';
 
 export type RowFunction = (row: object, key: string) => unknown;
 
@@ -49,6 +50,7 @@ export class Schema {
       const value = requireSync(index.of.call(undefined, this.rows.copy(row), key), 'its function');
       return (value ?? false) === false ? undefined : positionOf(value, key);
     } catch (error) {
+      requireStackSpace();
       throw new InvalidArgumentError(`cannot add ${nameOf(id)} to the index ${index.name}: ${describeThrown(error)}`);
     }
   }

@@ -1,0 +1,129 @@
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { defineObjects, table } from '../../src/index.js';
+import { watch } from '../node/support/outcome.js';
+import { startTickets } from '../node/support/tickets.js';
+import type { Tickets } from '../node/support/tickets.js';
+import { keysOf, script, scripted } from './support.js';
+import type { Db, Row } from './support.js';
+
+let t: Tickets;
+
+const write = (code: (db: Db) => unknown) => t.propose('1', ...script(code));
+const read = (code: (db: Db) => unknown) => t.read('1', ...script(code));
+const OVERFLOW = 'Maximum call stack size exceeded';
+
+async function start(release: () => object): Promise<void> {
+  t = await startTickets(release, ['1']);
+  onTestFinished(() => t.cluster.end());
+}
+
+/** Returns `value`, but needs some stack for that. */
+const deep = <T>(value: T, depth = 50): T => (depth === 0 ? value : [deep(value, depth - 1)][0]!);
+
+/** Like a function that ignores an invalid URL, and with it a stack overflow. */
+function orElse<T>(get: () => T, fallback: T): T {
+  try {
+    return get();
+  } catch {
+    return fallback;
+  }
+}
+
+/**
+ * Runs `use` at each depth, from the end of the stack upward, until it succeeds. Whichever frame of `db` could overflow, one of
+ * those runs overflows there. Returns the messages of the errors.
+ */
+function atEachDepth(use: () => unknown): string[] {
+  const errors: unknown[] = [];
+  const descend = (): void => {
+    try {
+      descend();
+    } catch (error) {
+      errors[errors.length] = error;
+      use();
+    }
+  };
+  descend();
+  return [...new Set(errors.map((error) => (error as Error).message))];
+}
+
+const indexFunctions = {
+  'throws it': (row: Row) => [deep(row.n)],
+  'catches it': (row: Row) => orElse(() => [deep(row.n)], [-1]),
+};
+
+describe.each(Object.entries(indexFunctions))('a stack overflow, with an index function that %s', (_, of) => {
+  const a = table<Row>().index('n', of);
+  const first = scripted({ tables: { a, b: table() } });
+  const list = (db: Db) => keysOf(db.a.list({ index: 'n', match: [1], limit: 9 }));
+
+  test.each([
+    ['command', write],
+    ['query', read],
+  ])('in a list of a %s stops no node and changes no index', async (_kind, call) => {
+    await start(first);
+    await write((db) => [db.a.set('x', { n: 1 }), db.a.set('y', { n: 1 })]);
+    expect(await call((db) => atEachDepth(() => list(db)))).toEqual([OVERFLOW]);
+    expect([await read(list), t.logged('index_failed')]).toEqual([['x', 'y'], []]);
+  });
+
+  test('rejects the command with the same message, wherever it happens', async () => {
+    await start(first);
+    await write((db) => [db.a.set('x', { n: 1 }), db.a.set('y', { n: 1 })]);
+    const after = (await read((db) => db.a.list({ limit: 1 }).next)) as string;
+    const use = (db: Db) => [db.a.list({ after, limit: 1 }), db.a.set('z', { n: 1, zero: -0 }), list(db)];
+    expect(await write((db) => atEachDepth(() => use(db)))).toEqual([OVERFLOW]);
+  });
+});
+
+describe('a stack overflow in a row that still has to be migrated', () => {
+  const migrations = {
+    'throws it': (old: Row) => ({ n: deep(old.n) + 1 }),
+    'catches it': (old: Row) => ({ n: orElse(() => deep(old.n) + 1, -1) }),
+  };
+  const held = { version: 2, automatic: false };
+  const first = scripted({ tables: { b: table() } });
+  const objects = defineObjects({ initial: { n: 1 }, commands: { create() {} }, queries: {} });
+
+  /** The command enables the version, and so runs right after the switch. */
+  async function expectIntact(definition: object): Promise<void> {
+    const commands = { recurse: (db: Db) => atEachDepth(() => db.b.get('x')) };
+    await t.deploy(scripted({ ...held, tables: { b: table() }, commands, ...definition }));
+    const outcome = watch(t.node('1').propose(['recurse']));
+    await t.clock.advance(2000);
+    expect(outcome.value).toEqual([OVERFLOW]);
+    expect(await read((db) => db.b.get('x'))).toEqual({ n: 2 });
+  }
+
+  test.each(Object.entries(migrations))('is not a failure of a migration that %s', async (_, b) => {
+    await start(first);
+    await write((db) => db.b.set('x', { n: 1 }));
+    await expectIntact({ previous: first, migrate: { b } });
+  });
+
+  test.each(Object.entries(migrations))('is not a failure of a split that %s', async (_, convert) => {
+    await start(objects);
+    await t.propose('1', 'create', 'x');
+    await expectIntact({ previous: objects, split: (old: Row) => ({ b: convert(old) }) });
+  });
+});
+
+test('a command that recurses without end is rejected, and changes nothing', async () => {
+  await start(scripted({ tables: { a: table<Row>().index('n', (row: Row) => [row.n]) } }));
+  await write((db) => db.a.set('x', { n: 1 }));
+  const size = (db: Db): number => ++db.a.list({ index: 'n', limit: 1 }).items[0]!.row.n + size(db);
+  await expect(write(size)).rejects.toMatchObject({ code: 'RAFT_COMMAND_REJECTED' });
+  expect(await read((db) => db.a.get('x'))).toEqual({ n: 1 });
+});
+
+test('a call can use db 20,000,000 times, and a listed row counts as a use', async () => {
+  await start(scripted({ tables: { a: table() } }));
+  await write((db) => db.a.set('x', {}));
+  let rounds = 0;
+  const endless = (db: Db): void => {
+    db.a.list({ limit: 1 });
+    for (rounds = 0; ; rounds++) db.a.get('x');
+  };
+  await expect(read(endless)).rejects.toThrow('cannot use db more than 20000000 times; look for an endless loop');
+  expect(rounds).toBe(20_000_000 - 2);
+});
