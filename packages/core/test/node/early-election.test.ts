@@ -13,7 +13,7 @@ afterEach(() => cluster.end());
 /** Starts a cluster with the default timing, and waits until no follower is bound by its start. */
 async function start(own: (id: string) => Partial<Options> = () => ({}), rest: ClusterOptions = {}): Promise<Member> {
   const defaults = { heartbeatIntervalMs: undefined, electionTimeoutMs: undefined };
-  cluster = testCluster({ options: (id) => ({ ...defaults, ...own(id) }) as Partial<Options>, ...rest });
+  cluster = testCluster({ options: (id) => ({ ...defaults, ...own(id) }), ...rest });
   const leader = await cluster.elect();
   await cluster.clock.advance(2 * MIN_TIMEOUT_MS);
   return leader;
