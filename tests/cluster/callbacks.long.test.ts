@@ -125,6 +125,10 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
   'a subscription': (fail) => afterSubscribing((node) => node.subscribe(undefined, fail)),
   'a subscribed query': (fail) =>
     afterSubscribing((node) => node.subscribe(undefined, () => {}), { stateMachine: machine({ query: fail }) }),
+  'the onError of a subscription': (fail) =>
+    afterSubscribing((node) => node.subscribe(undefined, () => {}, { onError: fail }), {
+      stateMachine: machine({ query: fail }),
+    }),
   'a whileLeader job': (fail) => afterSubscribing((node) => node.whileLeader(fail)),
   'an observer': (fail) => afterSubscribing((node) => new Observer().watch(node, { applied: fail })),
   'the logger of an observer': (fail) =>

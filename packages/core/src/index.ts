@@ -66,6 +66,7 @@ export type {
   RaftNodeWithoutSessions,
   ReadLevel,
   ReadOptions,
+  SubscribeOptions,
   Role,
   Session,
   SessionPosition,

@@ -46,6 +46,7 @@ export type { MembershipControl, MembershipManager } from './node/membership/con
 export { checkLevelFields } from './node/options/read-level.js';
 export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './util/escape-controls.js';
+export { onErrorOf } from './node/reads/subscription-options.js';
 export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';
@@ -57,7 +58,7 @@ export { checkedChunk } from './node/snapshots/format/framing.js';
 export { Changes } from './node/machine/changes.js';
 export { simulatedChecks } from './node/snapshots/digests/simulated-checks.js';
 export { countTypos } from './util/typos.js';
-export { describeThrown } from './util/thrown.js';
+export { describeThrown, failureKey } from './util/thrown.js';
 export { firstVersion, MAX_SECOND_VERSION, secondVersion, versionPair } from './consensus/extensions/version-pairs.js';
 export { BackupCheck, fileKindOf } from './node/backup/format.js';
 export { streamBackup } from './node/backup/create.js';

@@ -1,4 +1,4 @@
-import { defineStateMachine, seededRandom, startNode } from '@raft/core';
+import { type CallHandler, defineStateMachine, type RaftError, seededRandom, startNode } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
@@ -9,21 +9,42 @@ import { watch } from './fakes/outcome.js';
 
 const peers = ['1', '2', '3'];
 
+/** Removes the fields that a server lacks if it does not support `onError`. */
+function hideErrors(call: Parameters<CallHandler>[0]): void {
+  const request = kvV1.Request.decode(call.payload);
+  if (!request.subscribe) return;
+  request.subscribe.wantsErrors = false;
+  const original = call.respond.bind(call);
+  const respond = (bytes: Uint8Array): void => {
+    const response = kvV1.Response.decode(bytes);
+    if (response.subscribe) response.subscribe.reportsErrors = false;
+    original(kvV1.Response.encode(response).finish());
+  };
+  Object.assign(call, { payload: kvV1.Request.encode(request).finish(), respond });
+}
+
+const codeOf = (error: RaftError): unknown => (error.cause as { code?: unknown } | undefined)?.code;
+
 /** Three nodes in virtual time. Node 3 leads, and the client starts at node 1. */
 async function setUp(options: ServiceOptions = {}, quiesce = false) {
   const counts = { requests: 0, queries: 0 };
   const machine = defineStateMachine({
+    version: 1,
     initial: { value: 0 },
     commands: { set: (state, value: number) => (state.value = value) },
     queries: {
       plus: (state, offset: number) => (counts.queries++, state.value + offset),
       list: (state) => [state.value],
       positive: (state) => state.value || expect.unreachable('not set'),
+      valid({ value }) {
+        if (value < 0) throw Object.assign(new Error('negative'), { code: value });
+        return value;
+      },
     },
   });
   const clock = virtualClock({ holdDeferred: true });
   const network = memoryNetwork({ clock });
-  const faults = { isOld: false, isSilent: false, mayWait: true };
+  const faults = { isOld: false, hidesErrors: false, isSilent: false, mayWait: true };
   async function done<T>(promise: Promise<T>): Promise<T> {
     const outcome = watch(promise);
     await clock.until(() => outcome.settled, 'the call ends');
@@ -45,6 +66,7 @@ async function setUp(options: ServiceOptions = {}, quiesce = false) {
         const serve = nodeService(node, options);
         return (call) => {
           counts.requests++;
+          if (faults.hidesErrors) hideErrors(call);
           if (faults.isOld && kvV1.Request.decode(call.payload).subscribe) call.fail('unknown request type');
           else if (!faults.isSilent || id !== '1') serve(Object.assign(call, { mayWait: () => faults.mayWait }));
         };
@@ -270,6 +292,76 @@ it('logs a failing query once, and reports its result when it succeeds', async (
   expect([seen, events]).toEqual([[1], ['query_failed']]);
 });
 
+it.each([
+  ['supports onError', {}, 0],
+  ['does not support onError', { hidesErrors: true }, 10_000],
+  ['does not support subscriptions', { isOld: true }, 1000],
+])('passes each new error of the query to onError if the server %s', async (_, fault, delayMs) => {
+  const { client, set, events, faults, clock } = await setUp();
+  Object.assign(faults, fault);
+  const seen: unknown[] = [];
+  client.subscribe(['valid'], (...values) => seen.push(values), { onError: (error) => seen.push(codeOf(error)) });
+  await clock.advance(100);
+  await set(-1);
+  await clock.advance(delayMs);
+  expect(seen).toEqual([[0, undefined], -1]);
+  for (const value of [-2, 0]) {
+    await set(value);
+    await clock.advance(3000);
+  }
+  expect(seen).toEqual([[0, undefined], -1, -2, [0, 0]]);
+  expect(events.filter((event) => event !== 'subscription_polling')).toEqual([]);
+});
+
+it('serves viewers of one query with and without onError, and logs an onError that fails', async () => {
+  const { client, set, events, clock } = await setUp();
+  const seen: Record<string, unknown[]> = { plain: [], early: [], late: [] };
+  const view = (name: string) =>
+    client.subscribe(['valid'], (value) => seen[name]!.push(value), {
+      onError: (error) => (seen[name]!.push(error.code), Promise.reject(error)),
+    });
+  client.subscribe(['valid'], (value) => seen['plain']!.push(value));
+  await clock.advance(100);
+  view('early');
+  await clock.advance(100);
+  await set(-1);
+  view('late');
+  await clock.advance(3000);
+  await set(0);
+  await clock.advance(1000);
+  const code = 'RAFT_INVALID_ARGUMENT';
+  expect(seen).toEqual({ plain: [0], early: [0, code, 0], late: [code, 0] });
+  expect(events.toSorted()).toEqual(['callback_failed', 'callback_failed', 'query_failed']);
+});
+
+it('does not call onError while the listener is busy, or after the subscription has ended', async () => {
+  const { client, set, clock } = await setUp();
+  const onError = vi.fn<() => void>();
+  let finish!: () => void;
+  const listener = () => new Promise<void>((resolve) => (finish = resolve));
+  const unsubscribe = client.subscribe(['valid'], listener, { onError });
+  await clock.advance(100);
+  await set(-1);
+  expect(onError).not.toHaveBeenCalled();
+  finish();
+  await clock.settle();
+  unsubscribe();
+  await set(-2);
+  await clock.advance(3000);
+  expect(onError).toHaveBeenCalledOnce();
+});
+
+it('neither reruns an idle query for onError, nor passes it an outage', async () => {
+  const { client, cost, network, events, clock } = await setUp();
+  const onError = vi.fn<() => void>();
+  client.subscribe(['plus', 0], () => {}, { onError });
+  await clock.advance(21_000);
+  expect(await cost(() => clock.advance(10_000))).toEqual({ requests: 1, queries: 0 });
+  for (const id of peers) network.cut('client', id);
+  await clock.until(() => events.includes('subscription_retry'), 'the warning', 90_000);
+  expect(onError).not.toHaveBeenCalled();
+});
+
 it('sends nothing after the token was revoked', async () => {
   const grant: Grant = { name: 'viewer', role: 'read' };
   const { view, set, events, clock } = await setUp({ tokens: () => grant });
@@ -307,6 +399,7 @@ it('rejects invalid arguments, and calls after close', async () => {
   const { client, nodes } = await setUp();
   expect(() => nodeService(nodes[0]!, { maxSubscriptions: -1 })).toThrow('maxSubscriptions');
   expect(() => client.subscribe(['list'], undefined as never)).toThrow('listener');
+  expect(() => client.subscribe(['list'], () => {}, { onError: 1 as never })).toThrow('invalid onError');
   expect(() => client.subscribe(['unknown'] as never, () => {})).toThrow('unknown');
   client.close();
   expect(() => client.subscribe(['list'], () => {})).toThrow('the client was closed');

@@ -8709,6 +8709,9 @@ export namespace kv {
             /** SubscribeRequest restart. */
             restart: boolean;
 
+            /** SubscribeRequest wantsErrors. */
+            wantsErrors: boolean;
+
             /**
              * Encodes the specified SubscribeRequest message. Does not implicitly {@link kv.v1.SubscribeRequest.verify|verify} messages.
              * @param message SubscribeRequest message or plain object to encode
@@ -8744,6 +8747,9 @@ export namespace kv {
 
                 /** SubscribeRequest restart */
                 restart?: (boolean|null);
+
+                /** SubscribeRequest wantsErrors */
+                wantsErrors?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8781,6 +8787,9 @@ export namespace kv {
             /** SubscribeResponse unchanged. */
             unchanged: boolean;
 
+            /** SubscribeResponse reportsErrors. */
+            reportsErrors: boolean;
+
             /**
              * Encodes the specified SubscribeResponse message. Does not implicitly {@link kv.v1.SubscribeResponse.verify|verify} messages.
              * @param message SubscribeResponse message or plain object to encode
@@ -8813,6 +8822,9 @@ export namespace kv {
 
                 /** SubscribeResponse unchanged */
                 unchanged?: (boolean|null);
+
+                /** SubscribeResponse reportsErrors */
+                reportsErrors?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -10853,6 +10853,7 @@ export const kv = $root.kv = (() => {
             SubscribeRequest.prototype.cursor = "";
             SubscribeRequest.prototype.waitMs = 0;
             SubscribeRequest.prototype.restart = false;
+            SubscribeRequest.prototype.wantsErrors = false;
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(SubscribeRequest.prototype, "_query", ["query"]);
@@ -10869,6 +10870,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(24).uint32(message.waitMs);
                 if (message.restart != null && $hasOwn.call(message, "restart") && message.restart !== false)
                     writer.uint32(32).bool(message.restart);
+                if (message.wantsErrors != null && $hasOwn.call(message, "wantsErrors") && message.wantsErrors !== false)
+                    writer.uint32(40).bool(message.wantsErrors);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -10929,6 +10932,15 @@ export const kv = $root.kv = (() => {
                                 delete message.restart;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wantsErrors = value;
+                            else
+                                delete message.wantsErrors;
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -10949,6 +10961,7 @@ export const kv = $root.kv = (() => {
             SubscribeResponse.prototype.answer = null;
             SubscribeResponse.prototype.cursor = "";
             SubscribeResponse.prototype.unchanged = false;
+            SubscribeResponse.prototype.reportsErrors = false;
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(SubscribeResponse.prototype, "_answer", ["answer"]);
@@ -10963,6 +10976,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(18).string($wellFormed(message.cursor));
                 if (message.unchanged != null && $hasOwn.call(message, "unchanged") && message.unchanged !== false)
                     writer.uint32(24).bool(message.unchanged);
+                if (message.reportsErrors != null && $hasOwn.call(message, "reportsErrors") && message.reportsErrors !== false)
+                    writer.uint32(32).bool(message.reportsErrors);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11012,6 +11027,15 @@ export const kv = $root.kv = (() => {
                                 message.unchanged = value;
                             else
                                 delete message.unchanged;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.reportsErrors = value;
+                            else
+                                delete message.reportsErrors;
                             continue;
                         }
                     }

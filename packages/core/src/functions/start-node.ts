@@ -5,7 +5,15 @@ import { systemClock } from '../clock.js';
 import { InvalidArgumentError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import { internalsOf } from '../node/internals.js';
-import type { CallOptions, NodeFor, ProposeOptions, RaftNode, ReadOptions, Session } from '../node/api.js';
+import type {
+  CallOptions,
+  NodeFor,
+  ProposeOptions,
+  RaftNode,
+  ReadOptions,
+  Session,
+  SubscribeOptions,
+} from '../node/api.js';
 import { createNode } from '../node/start/create-node.js';
 import type { RaftNodeOptions } from '../node/options/options.js';
 import type { StateMachine } from '../state-machine.js';
@@ -68,6 +76,7 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
   subscribe<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
+    options?: SubscribeOptions,
   ): () => void;
   /** {@link RaftNode.openSession} */
   openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;

@@ -78,6 +78,15 @@ export interface ReadOptions extends CallOptions {
   readonly level?: ReadLevel | undefined;
 }
 
+export interface SubscribeOptions<Failure = unknown> {
+  /**
+   * Called when the query fails, with the error that `read` would reject with. It is not called again while the query
+   * keeps failing with the same message and code. The subscription continues, and the listener gets the next result even
+   * if it equals the last one. If `onError` throws or rejects, that error is logged. Default: the query's error is logged.
+   */
+  readonly onError?: ((error: Failure) => unknown) | undefined;
+}
+
 /** A membership change. Members that are not listed are unaffected. */
 export interface MembershipChange {
   /** Nodes that become voters, whether they are members or not. */
@@ -266,13 +275,17 @@ export interface RaftNode<Command, Result, Query, Answer> {
   /**
    * Calls `listener` with the query's result once this node has caught up with the cluster, and again whenever the
    * result changes (by deep comparison). `previous` is undefined in the first call. The query runs after each batch of
-   * commands and each installed snapshot, so intermediate results can be skipped. Errors of the query and the listener
-   * are logged. Returns the function that ends the subscription. Throws {@link InvalidArgumentError} or
-   * {@link NodeStoppedError}.
+   * commands and each installed snapshot, so intermediate results can be skipped. If the query throws, `onError` gets
+   * the thrown value, and the subscription continues. Errors of the listener are logged. Returns the function that ends
+   * the subscription. Throws {@link InvalidArgumentError} or {@link NodeStoppedError}.
    *
    * With {@link defineObjects}, a batch reruns only the queries of the keys that it writes.
    */
-  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void;
+  subscribe(
+    query: Query,
+    listener: (value: Answer, previous: Answer | undefined) => unknown,
+    options?: SubscribeOptions,
+  ): () => void;
   /**
    * Runs `job` whenever this node leads and has applied all earlier entries. Its signal aborts before another node can
    * start the job: when the leader lease lapses, before a transfer, and on removal, `stop` or a fatal error. A transfer,

@@ -36,6 +36,7 @@ import type {
   ProposeOptions,
   RaftNode,
   ReadOptions,
+  SubscribeOptions,
   Session,
   SnapshotInfo,
 } from './api.js';
@@ -56,6 +57,7 @@ import { checkEventName, checkProposeOptions } from './options/call-arguments.js
 import { checkLevelFields } from './options/read-level.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
 import { Subscription } from './reads/subscription.js';
+import { onErrorOf } from './reads/subscription-options.js';
 import { Subscriptions } from './reads/subscriptions.js';
 import { validateLevel } from './reads/validate-level.js';
 import { resolveOptions, validateParts } from './options/resolve-options.js';
@@ -444,7 +446,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     await this.read(NO_QUERY as Query, options);
   }
 
-  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void {
+  subscribe(
+    query: Query,
+    listener: (value: Answer, previous: Answer | undefined) => unknown,
+    options?: SubscribeOptions,
+  ): () => void {
     checkType('listener', listener, 'function');
     if (this.#state === 'stopped') throw this.#stoppedError(false);
     const { clock, logger } = this.#options;
@@ -452,6 +458,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       clock,
       logger,
       listener: bindContext(listener),
+      onError: onErrorOf(options, logger),
       barrier: (signal) => this.barrier({ signal }),
       query: () => this.#subscriptions.run(query, subscription, () => this.#driver!.query(query)),
     });

@@ -98,7 +98,7 @@ const MAX_WARNINGS = 100;
 /** Kept per logger, so that an application that creates many clients is still warned only once. */
 const warned = new WeakMap<Logger, Set<string>>();
 
-function isFirstWarning(logger: Logger, id: string): boolean {
+export function isFirstWarning(logger: Logger, id: string): boolean {
   const seen = warned.get(logger) ?? new Set();
   if (seen.has(id) || seen.size === MAX_WARNINGS) return false;
   warned.set(logger, seen.add(id));

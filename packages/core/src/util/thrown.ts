@@ -14,6 +14,13 @@ export function describeThrown(value: unknown): string {
   return `a value that is not an Error was thrown: ${shown}`;
 }
 
+/** Returns the same string for thrown values with the same message, `code` and `cause.code`. It never throws. */
+export function failureKey(value: unknown): string {
+  const error = value as { code?: unknown; cause?: { code?: unknown } };
+  const codes = attempt(() => `${String(error.code)} ${String(error.cause?.code)}`);
+  return `${codes} ${describeThrown(value)}`;
+}
+
 function attempt<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -2,7 +2,8 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, expectTypeOf, test } from 'vitest';
 import { deepEqual } from '../../src/serializer/deep-equal.js';
-import { defineStateMachine, startNode } from '../../src/index.js';
+import { defineObjects, defineStateMachine, defineTables, startNode, table } from '../../src/index.js';
+import type { StateMachine } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -105,6 +106,89 @@ describe('a subscription', () => {
       expect.stringContaining('no such query'),
     ]);
     expect(() => leader.node.subscribe('all', undefined as never)).toThrow('invalid listener');
+  });
+
+  test.each(['throws', 'rejects'])('passes each new error to an onError that %s, and continues', async (how) => {
+    const machine = recorder();
+    const result = ['same'];
+    const query = (): string[] => {
+      const last = machine.query('all').at(-1);
+      if (last?.startsWith('E')) throw Object.assign(new Error('gone'), { code: last });
+      return result;
+    };
+    cluster = testCluster({ ids: ['1'], options: { stateMachine: { ...machine, query } } });
+    const leader = await cluster.elect();
+    const seen: unknown[] = [];
+    const onError = (error: unknown): unknown => {
+      seen.push((error as { code: string }).code);
+      return how === 'throws' ? expect.unreachable() : Promise.reject(new Error('boom'));
+    };
+    leader.node.subscribe('all', (value, previous) => seen.push(`${previous}>${value}`), { onError });
+    const { calls } = subscribe(leader);
+    await cluster.clock.settle();
+    await write('E1', 'E1', 'E2', 'a', 'b', 'E2');
+    expect(seen).toEqual(['undefined>same', 'E1', 'E2', 'same>same', 'E2']);
+    expect(calls).toEqual(['undefined>same']);
+    const events = leader.log.filter(({ level }) => level === 'error').map(({ message }) => message);
+    expect(events.toSorted()).toEqual([
+      ...Array(2).fill('a subscribed query failed: gone'),
+      ...Array(3).fill('the onError passed to subscribe threw an error'),
+    ]);
+  });
+
+  test('rejects an invalid onError, and only warns about any other third argument', async () => {
+    cluster = testCluster();
+    const { node, log } = await cluster.elect();
+    expect(() => node.subscribe('all', () => {}, { onError: 'log' as never })).toThrow('invalid onError');
+    const extras = [null, { onError: null }, 7, [], () => {}, new AbortController().signal, { onerror() {} }];
+    let calls = 0;
+    for (const extra of extras) node.subscribe('all', () => calls++, extra as never);
+    await cluster.clock.settle();
+    expect(calls).toBe(extras.length);
+    expect(log.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual([
+      expect.stringContaining('ignoring the third argument of subscribe'),
+      expect.stringContaining('use onError'),
+    ]);
+  });
+
+  const depth = (parentOf: (id: string) => string | undefined, id: string | undefined): number =>
+    id === undefined ? 0 : 1 + depth(parentOf, parentOf(id));
+
+  test.each([
+    [
+      'defineTables',
+      defineTables({
+        version: 1,
+        tables: { links: table<{ to: string | undefined }>() },
+        commands: { link: (db, _key: string, id: string, to?: string) => void db.links.set(id, { to }) },
+        queries: { depth: (db, _key: string) => depth((id) => db.links.get(id)?.to, 'a') },
+      }),
+    ],
+    [
+      'defineObjects',
+      defineObjects({
+        version: 1,
+        initial: {} as Record<string, string | undefined>,
+        commands: { link: (links, id: string, to?: string) => void (links[id] = to) },
+        queries: { depth: (links) => depth((id) => links[id], 'a') },
+      }),
+    ],
+  ])('reports a stack overflow in a query of %s, and recovers', async (_, definition) => {
+    const stateMachine = definition() as StateMachine<never, never, never, never>;
+    cluster = testCluster({ ids: ['1'], options: { stateMachine } });
+    const { node } = await cluster.elect();
+    const seen: unknown[] = [];
+    const link = async (...ids: string[]): Promise<void> => {
+      watch(node.propose(['link', 'key', ...ids] as never));
+      await cluster.clock.advance(100);
+    };
+    await link('a', 'b');
+    node.subscribe(['depth', 'key'] as never, (value) => seen.push(value), { onError: (error) => seen.push(error) });
+    await cluster.clock.advance(100);
+    await link('b', 'a');
+    await link('b');
+    await link('b', 'c');
+    expect(seen).toEqual([2, expect.any(RangeError), 2, 3]);
   });
 });
 

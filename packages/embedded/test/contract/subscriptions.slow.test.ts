@@ -1,6 +1,6 @@
 import type { Client } from '@raft/service';
 import { describe, expect, it, vi } from 'vitest';
-import { type Instance, modes } from './modes.js';
+import { type Instance, modes, previous } from './modes.js';
 
 const appOf = (instance: Instance) => (instance as Instance & { app: Client<['add'], number, ['count'], number> }).app;
 
@@ -24,5 +24,25 @@ describe.each(modes({ alone: 'shared', mixed: 'shared, thread' }))('$name', ({ n
     if (!name.endsWith('6d99cd88')) expect(a.logs.map(({ event }) => event)).not.toContain('subscription_polling');
     await a.close();
     expect(() => appOf(a).subscribe(['count'], () => {})).toThrow('the client was closed');
+  });
+});
+
+// A host of the previous release reports the error only after 10 seconds, so the gate leaves that to @raft/service.
+describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start, isMixed, other }) => {
+  // Older releases lack tables.
+  it.skipIf(isMixed && other !== previous).concurrent('onError gets the error of a subscribed query', async () => {
+    await using cluster = await start({ stateMachine: new URL('projects-machine.mjs', import.meta.url) });
+    const { app } = cluster.a as Instance & { app: Client<[string, string], unknown, [string, string], number> };
+    const seen: unknown[] = [];
+    const run = async (name: string, calls: number): Promise<void> => {
+      await app.propose([name, 'p'], { timeoutMs: 60_000 });
+      await vi.waitFor(() => expect(seen).toHaveLength(calls), { timeout: 60_000 });
+    };
+    await run('create', 0);
+    app.subscribe(['open', 'p'], (open) => seen.push(open), { onError: (error) => seen.push(error) });
+    await run('create', 1);
+    await run('remove', 2);
+    await run('create', 3);
+    expect(seen).toMatchObject([3, { code: 'RAFT_INVALID_ARGUMENT', cause: { code: 'NO_PROJECT' } }, 3]);
   });
 });

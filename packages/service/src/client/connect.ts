@@ -9,6 +9,7 @@ import {
   type ReadOptions,
   type StateMachine,
   type StateMachineCodecs,
+  type SubscribeOptions,
 } from '@raft/core';
 import {
   callOptionNames,
@@ -54,10 +55,16 @@ export interface Client<Command, Result, Query, Answer> extends ClusterClient {
    * changes (by deep comparison). `previous` is undefined in the first call. Results can be skipped, but never go
    * backward within a cluster history. If the listener returns a promise, its next call waits for that promise.
    *
-   * Errors are logged, and the subscription continues until the returned function is called or the client is closed.
+   * If the query fails, `onError` gets the error that {@link Client.read} would reject with, so the `code` of a definition
+   * with a `version` is in `error.cause.code`. Other errors, such as a lost connection, are logged and retried. The
+   * subscription continues until the returned function is called or the client is closed.
    * Throws `RAFT_INVALID_ARGUMENT`, or `RAFT_ABORTED` if the client is closed.
    */
-  subscribe(query: Query, listener: (value: Answer, previous: Answer | undefined) => unknown): () => void;
+  subscribe(
+    query: Query,
+    listener: (value: Answer, previous: Answer | undefined) => unknown,
+    options?: SubscribeOptions<RaftError>,
+  ): () => void;
   /** A read at the level `{ atLeast: lastWriteIndex }` sees every command that has succeeded on this client. */
   readonly lastWriteIndex: LogIndex;
 }
@@ -79,6 +86,7 @@ export interface FunctionsClient<Commands, Queries>
   subscribe<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
+    options?: SubscribeOptions<RaftError>,
   ): () => void;
 }
 
@@ -207,7 +215,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     return this.#formats.answer.decode((await this.#dispatcher.call(request, options)).answer);
   }
 
-  subscribe(query: unknown, listener: Listener): () => void {
-    return this.#subscriptions.add(query, listener);
+  subscribe(query: unknown, listener: Listener, options?: SubscribeOptions<RaftError>): () => void {
+    return this.#subscriptions.add(query, listener, options);
   }
 }

@@ -36,16 +36,21 @@ export function subscribeRoute(
     if (!context.role.hearsLeader) throw noLeaderError(context.node);
   }
 
-  function follow(query: unknown, subscription: ServedSubscription): void {
-    subscription.unsubscribe = node.subscribe!(wrap(query), (value) => {
+  function follow(query: unknown, subscription: ServedSubscription, wantsErrors: boolean): void {
+    const onError = (error: unknown): void => {
+      subscription.unsent = { error };
+      subscription.wake?.();
+    };
+    const listener = (value: unknown): void => {
       try {
         // Encode it now, because it may be a part of the state that later commands mutate.
         subscription.unsent = { answer: formats.answer.encode(value) };
+        subscription.wake?.();
       } catch (error) {
-        subscription.unsent = { error };
+        onError(error);
       }
-      subscription.wake?.();
-    });
+    };
+    subscription.unsubscribe = node.subscribe!(wrap(query), listener, wantsErrors ? { onError } : undefined);
   }
 
   async function perform(body: Uint8Array, options: RouteOptions): Promise<Reply> {
@@ -59,7 +64,7 @@ export function subscribeRoute(
       if (isNew || subscription === undefined) {
         if (subscription !== undefined) subscriptions.end(subscription);
         const query = formats.query.decode(request.query);
-        // Read first, so that the client learns of a failing query, which `node.subscribe` would only log here.
+        // Read first, so that every client learns of a query that fails from the start.
         const value = await HeldRequests.of(context.node)
           .read(options, (signal) =>
             context.read('linearizable', { ...options, signal }, (limits) => node.read(wrap(query), limits)),
@@ -68,7 +73,7 @@ export function subscribeRoute(
         checkFollows();
         subscription = mayWait ? subscriptions.add() : undefined;
         if (subscription === undefined) return { answer: formats.answer.encode(value) };
-        follow(query, subscription);
+        follow(query, subscription, request.wantsErrors);
       }
       await subscriptions.wait(
         subscription,
@@ -82,8 +87,8 @@ export function subscribeRoute(
       const { unsent } = subscription;
       subscription.unsent = undefined;
       if (unsent === undefined && isNew) throw new TimeoutError('the subscription had no result in time');
-      if (unsent !== undefined && 'error' in unsent) throw unsent.error;
-      return { ...(unsent ?? { unchanged: true }), cursor: subscriptions.park(subscription) };
+      if (unsent !== undefined && 'error' in unsent) rethrowReadError(unsent.error);
+      return { ...(unsent ?? { unchanged: true, reportsErrors: true }), cursor: subscriptions.park(subscription) };
     } catch (error) {
       if (subscription !== undefined) subscriptions.end(subscription);
       throw error;

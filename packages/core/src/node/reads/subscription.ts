@@ -3,7 +3,8 @@ import { RaftError } from '../../errors.js';
 import { deepCopy } from '../../serializer/deep-copy.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
 import type { Logger } from '../../logger.js';
-import { describeThrown } from '../../util/thrown.js';
+import { guard, logFailure } from '../../util/callbacks.js';
+import { describeThrown, failureKey } from '../../util/thrown.js';
 
 const CATCH_UP_RETRY_MS = 100;
 
@@ -14,6 +15,7 @@ export interface SubscriptionHost<Answer> {
   barrier(signal: AbortSignal): Promise<void>;
   query(): Answer | Promise<Answer>;
   listener(value: Answer, previous: Answer | undefined): unknown;
+  readonly onError: ((error: unknown) => unknown) | undefined;
 }
 
 /** One call of `RaftNode.subscribe`: reruns a query whenever the state may have changed, and reports new results. */
@@ -25,7 +27,8 @@ export class Subscription<Answer> {
   #isQuerying = false;
   /** The state has changed since the latest query started. */
   #isStale = false;
-  #isFailing = false;
+  /** The `failureKey` of the latest query, if it failed. */
+  #failure: string | undefined;
   /** A copy of the last reported result, because a query may return a part of the state that later commands mutate. */
   #last: { readonly value: Answer } | undefined;
 
@@ -72,23 +75,29 @@ export class Subscription<Answer> {
       try {
         const result = this.#host.query();
         this.#report(result instanceof Promise ? await result : result);
-        this.#isFailing = false;
+        this.#failure = undefined;
       } catch (error) {
-        // Log only the first of consecutive failures, because the query runs again after every batch.
-        if (!this.#isFailing && !this.#ended.signal.aborted)
-          this.#host.logger('error', `a subscribed query failed: ${describeThrown(error)}`, {
-            event: 'query_failed',
-            error,
-          });
-        this.#isFailing = true;
+        if (!this.#ended.signal.aborted) this.#fail(error);
       }
     }
     this.#isQuerying = false;
   }
 
+  /** The query runs again after every batch, so `onError` gets no duplicates, and the log gets only the first failure. */
+  #fail(error: unknown): void {
+    const { logger, onError } = this.#host;
+    const previous = this.#failure;
+    this.#failure = failureKey(error);
+    if (onError !== undefined) {
+      if (this.#failure !== previous) guard(onError, logFailure(logger, 'the onError passed to subscribe'))(error);
+    } else if (previous === undefined)
+      logger('error', `a subscribed query failed: ${describeThrown(error)}`, { event: 'query_failed', error });
+  }
+
   #report(value: Answer): void {
     const last = this.#last;
-    if (this.#ended.signal.aborted || (last !== undefined && deepEqual(last.value, value))) return;
+    const hasReportedError = this.#failure !== undefined && this.#host.onError !== undefined;
+    if (this.#ended.signal.aborted || (!hasReportedError && last !== undefined && deepEqual(last.value, value))) return;
     this.#last = { value: deepCopy(value, new Map()) };
     void this.#notify(value, last?.value);
   }

@@ -1,5 +1,5 @@
 import { RaftError } from '@raft/core';
-import { deepEqual, describeThrown } from '@raft/core/internal';
+import { deepEqual, describeThrown, failureKey } from '@raft/core/internal';
 import type { kvV1 } from '@raft/proto';
 import { protoRequest } from '../../wire/request.js';
 import type { ValueFormat } from '../../wire/values.js';
@@ -19,6 +19,13 @@ const pauseMs = 1000;
 /** How long a request is retried before its error is logged, in milliseconds. */
 const retryMs = 60_000;
 
+/** The codes with which a read fails because of its query. The other errors come from the connection or the cluster. */
+const queryErrorCodes: ReadonlySet<string> = new Set([
+  'RAFT_INVALID_ARGUMENT',
+  'RAFT_COMMAND_VERSION',
+  'RAFT_COMMAND_REJECTED',
+]);
+
 export interface FeedHost {
   readonly starts: StartQueue;
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
@@ -37,6 +44,8 @@ export class QueryFeed {
   /** A linearizable result is on its way. If new subscribers could abort that request, they could starve the others. */
   #isStarting = true;
   #isFailing = false;
+  /** Whether a subscriber had an `onError` at the last start. Otherwise, the server logs errors and keeps the poll open. */
+  #wantsErrors = false;
   #cursor = '';
   #latest: SharedResult | undefined;
 
@@ -64,13 +73,16 @@ export class QueryFeed {
 
   async #run(): Promise<void> {
     const { dispatcher, starts } = this.#host;
+    let mayHaveMissedError = false;
     while (!this.isEmpty && !dispatcher.isClosed) {
       if (this.#controller.signal.aborted) this.#controller = new AbortController();
       const { signal } = this.#controller;
-      this.#isStarting = this.#joining.size > 0 || this.#cursor === '';
+      this.#isStarting = this.#joining.size > 0 || this.#cursor === '' || mayHaveMissedError;
       try {
         const request = this.#isStarting ? starts.run(signal, () => this.#start(signal)) : this.#continue(signal);
-        const { answer, cursor, unchanged } = await request;
+        const { answer, cursor, unchanged, reportsErrors } = await request;
+        // A server of an earlier release reports a failing query only when a subscription starts.
+        mayHaveMissedError = this.#wantsErrors && unchanged === true && reportsErrors !== true;
         this.#cursor = cursor ?? '';
         if (unchanged !== true) this.#publish(answer);
         this.#isFailing = false;
@@ -94,6 +106,7 @@ export class QueryFeed {
   async #start(signal: AbortSignal): Promise<kvV1.SubscribeResponse.$Properties> {
     for (const subscriber of this.#joining) this.#subscribers.add(subscriber);
     this.#joining.clear();
+    this.#wantsErrors = [...this.#subscribers].some((subscriber) => subscriber.handlesErrors);
     const { dispatcher } = this.#host;
     const { timeoutMs } = dispatcher.options;
     const polls = LongPolls.of(dispatcher);
@@ -121,7 +134,13 @@ export class QueryFeed {
   }
 
   #request(waitMs: number): PreparedRequest<'subscribe'> {
-    const subscribe = { query: this.#query, cursor: this.#cursor, restart: this.#isStarting, waitMs };
+    const subscribe = {
+      query: this.#query,
+      cursor: this.#cursor,
+      restart: this.#isStarting,
+      waitMs,
+      wantsErrors: this.#wantsErrors,
+    };
     const attemptMs = waitMs + this.#host.dispatcher.options.timeoutMs;
     const encode = protoRequest({ subscribe });
     return { type: 'subscribe', kind: 'read', encode, attemptMs, cancelsOnTimeout: true, isLongPoll: waitMs > 0 };
@@ -137,6 +156,12 @@ export class QueryFeed {
   }
 
   #report(error: unknown): void {
+    if (error instanceof RaftError && queryErrorCodes.has(error.code)) {
+      const subscribers = [...this.#subscribers];
+      const failure = { error, key: failureKey(error) };
+      for (const subscriber of subscribers) void subscriber.offer(failure);
+      if (subscribers.every((subscriber) => subscriber.handlesErrors)) return;
+    }
     const message = `a subscription failed, and will be retried: ${describeThrown(error)}`;
     const { logger } = this.#host.dispatcher.options;
     if (error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT') {

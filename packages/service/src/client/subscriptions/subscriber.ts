@@ -1,7 +1,9 @@
-import type { Logger } from '@raft/core';
-import { bindContext, deepEqual } from '@raft/core/internal';
+import type { Logger, RaftError, SubscribeOptions } from '@raft/core';
+import { bindContext, deepEqual, logFailure } from '@raft/core/internal';
 
 export type Listener = (value: unknown, previous: unknown) => unknown;
+
+type ErrorListener = SubscribeOptions<RaftError>['onError'];
 
 /** A result that subscribers share. Listeners get copies, which they may modify. */
 export interface SharedResult {
@@ -9,36 +11,65 @@ export interface SharedResult {
   copy(): unknown;
 }
 
-/** Calls one listener, one call at a time. A slow listener skips to the latest result, and delays nobody else. */
+/** An error has its `failureKey` from the start, because `onError` may modify it. */
+type Update = SharedResult | { readonly error: RaftError; readonly key: string };
+
+/**
+ * Calls one listener and its `onError`, one call at a time. A slow listener skips to the latest result or error, and
+ * delays nobody else.
+ */
 export class Subscriber {
   readonly #listener: Listener;
+  readonly #onError: ErrorListener;
   readonly #logger: Logger;
   readonly #isActive: () => boolean;
-  #latest: SharedResult | undefined;
+  #latest: Update | undefined;
+  /** The result of the listener's last call. */
+  #delivered: SharedResult | undefined;
   #isBusy = false;
 
-  constructor(listener: Listener, logger: Logger, isActive: () => boolean) {
+  constructor(listener: Listener, onError: ErrorListener, logger: Logger, isActive: () => boolean) {
     this.#listener = bindContext(listener);
+    this.#onError = onError;
     this.#logger = logger;
     this.#isActive = isActive;
   }
 
+  get handlesErrors(): boolean {
+    return this.#onError !== undefined;
+  }
+
   /** Never rejects. */
-  async offer(result: SharedResult): Promise<void> {
-    let previous = this.#latest;
-    this.#latest = result;
-    if (this.#isBusy || result === previous) return;
+  async offer(update: Update): Promise<void> {
+    if ('error' in update && !this.handlesErrors) return;
+    const previous = this.#latest;
+    this.#latest = update;
+    if (this.#isBusy || update === previous || (previous !== undefined && isSameError(previous, update))) return;
     this.#isBusy = true;
     while (this.#isActive()) {
-      const current = this.#latest;
+      const current: Update = this.#latest;
       try {
-        await this.#listener(current.copy(), previous?.copy());
+        await this.#deliver(current);
       } catch (error) {
-        this.#logger('error', 'a listener passed to subscribe threw an error', { event: 'callback_failed', error });
+        logFailure(this.#logger, `${'error' in current ? 'the onError' : 'a listener'} passed to subscribe`)(error);
       }
-      if (deepEqual(current.value, this.#latest.value)) break;
-      previous = current;
+      if (isSameResult(current, this.#latest) || isSameError(current, this.#latest)) break;
     }
     this.#isBusy = false;
   }
+
+  #deliver(update: Update): unknown {
+    if ('error' in update) return this.#onError?.(update.error);
+    const previous = this.#delivered;
+    this.#delivered = update;
+    return this.#listener(update.copy(), previous?.copy());
+  }
+}
+
+function isSameResult(a: Update, b: Update): boolean {
+  return 'value' in a && 'value' in b && deepEqual(a.value, b.value);
+}
+
+function isSameError(a: Update, b: Update): boolean {
+  return 'error' in a && 'error' in b && a.key === b.key;
 }

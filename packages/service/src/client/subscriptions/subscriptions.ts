@@ -1,5 +1,5 @@
-import { AbortedError } from '@raft/core';
-import { checkType } from '@raft/core/internal';
+import { AbortedError, type RaftError, type SubscribeOptions } from '@raft/core';
+import { checkType, onErrorOf } from '@raft/core/internal';
 import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../dispatcher.js';
 import type { StateMachineAnswer } from '../state-machine-protocol.js';
@@ -23,16 +23,18 @@ export class Subscriptions implements FeedHost {
     this.formats = formats;
   }
 
-  add(query: unknown, listener: Listener): () => void {
+  add(query: unknown, listener: Listener, options: SubscribeOptions<RaftError> | undefined): () => void {
     const { dispatcher } = this;
     checkType('listener', listener, 'function');
+    const { logger } = dispatcher.options;
+    const onError = onErrorOf(options, logger);
     if (dispatcher.isClosed) throw new AbortedError('cannot subscribe: the client was closed');
     const bytes = this.formats.query.encode(query);
     const key = bytes?.join();
     const feed = this.#feeds.get(key) ?? new QueryFeed(this, bytes);
     this.#feeds.set(key, feed);
     let hasEnded = false;
-    const subscriber = new Subscriber(listener, dispatcher.options.logger, () => !hasEnded && !dispatcher.isClosed);
+    const subscriber = new Subscriber(listener, onError, logger, () => !hasEnded && !dispatcher.isClosed);
     feed.add(subscriber);
     return () => {
       if (hasEnded) return;
