@@ -331,7 +331,7 @@ it('serves viewers of one query with and without onError, and logs an onError th
   await clock.advance(1000);
   const code = 'RAFT_INVALID_ARGUMENT';
   expect(seen).toEqual({ plain: [0], early: [0, code, 0], late: [code, 0] });
-  expect(events.toSorted()).toEqual(['callback_failed', 'callback_failed', 'query_failed']);
+  expect(events.map(String).toSorted()).toEqual(['callback_failed', 'callback_failed', 'query_failed']);
 });
 
 it('does not call onError while the listener is busy, or after the subscription has ended', async () => {

@@ -112,7 +112,7 @@ describe('a subscription', () => {
     const machine = recorder();
     const result = ['same'];
     const query = (): string[] => {
-      const last = machine.query('all').at(-1);
+      const last = (machine.query('all') as readonly string[]).at(-1);
       if (last?.startsWith('E')) throw Object.assign(new Error('gone'), { code: last });
       return result;
     };
@@ -123,7 +123,7 @@ describe('a subscription', () => {
       seen.push((error as { code: string }).code);
       return how === 'throws' ? expect.unreachable() : Promise.reject(new Error('boom'));
     };
-    leader.node.subscribe('all', (value, previous) => seen.push(`${previous}>${value}`), { onError });
+    leader.node.subscribe('all', (value, previous) => seen.push(`${previous?.[0]}>${value[0]}`), { onError });
     const { calls } = subscribe(leader);
     await cluster.clock.settle();
     await write('E1', 'E1', 'E2', 'a', 'b', 'E2');
@@ -151,6 +151,7 @@ describe('a subscription', () => {
     ]);
   });
 
+  const noLinks: Record<string, string | undefined> = {};
   const depth = (parentOf: (id: string) => string | undefined, id: string | undefined): number =>
     id === undefined ? 0 : 1 + depth(parentOf, parentOf(id));
 
@@ -168,7 +169,7 @@ describe('a subscription', () => {
       'defineObjects',
       defineObjects({
         version: 1,
-        initial: {} as Record<string, string | undefined>,
+        initial: noLinks,
         commands: { link: (links, id: string, to?: string) => void (links[id] = to) },
         queries: { depth: (links) => depth((id) => links[id], 'a') },
       }),

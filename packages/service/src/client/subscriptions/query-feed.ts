@@ -46,6 +46,7 @@ export class QueryFeed {
   #isFailing = false;
   /** Whether a subscriber had an `onError` at the last start. Otherwise, the server logs errors and keeps the poll open. */
   #wantsErrors = false;
+  #mayHaveMissedError = false;
   #cursor = '';
   #latest: SharedResult | undefined;
 
@@ -73,16 +74,15 @@ export class QueryFeed {
 
   async #run(): Promise<void> {
     const { dispatcher, starts } = this.#host;
-    let mayHaveMissedError = false;
     while (!this.isEmpty && !dispatcher.isClosed) {
       if (this.#controller.signal.aborted) this.#controller = new AbortController();
       const { signal } = this.#controller;
-      this.#isStarting = this.#joining.size > 0 || this.#cursor === '' || mayHaveMissedError;
+      this.#isStarting = this.#joining.size > 0 || this.#cursor === '' || this.#mayHaveMissedError;
       try {
         const request = this.#isStarting ? starts.run(signal, () => this.#start(signal)) : this.#continue(signal);
         const { answer, cursor, unchanged, reportsErrors } = await request;
         // A server of an earlier release reports a failing query only when a subscription starts.
-        mayHaveMissedError = this.#wantsErrors && unchanged === true && reportsErrors !== true;
+        this.#mayHaveMissedError = this.#wantsErrors && unchanged === true && reportsErrors !== true;
         this.#cursor = cursor ?? '';
         if (unchanged !== true) this.#publish(answer);
         this.#isFailing = false;
