@@ -18,7 +18,7 @@ export type Id = (typeof ids)[number];
 
 /** A release of an application in `ledger-machine.mjs`. */
 export interface AppRelease {
-  readonly application: 'ledger' | 'accounts' | 'objectsWithFees' | 'stateWithFees';
+  readonly application: 'ledger' | 'accounts' | 'objectsWithFees' | 'stateWithFees' | 'tablesWithFees';
   readonly version: number;
   /** When the migration of `accounts` throws. Default: never. */
   readonly fault?: 'always' | 'after the switch';

@@ -114,9 +114,11 @@ export function accounts({ defineObjects }, version, isFaulty) {
 /** How often an alarm has thrown in this process, including on a copy of the state. */
 export let alarmThrows = 0;
 
+/** Rejects a payment whose id starts with `declined`, after it has recorded it. */
 function payWithFees(account, id, now) {
   account.payments.push({ id, version: 1, settleAt: now + settleAfterMs });
-  account.isOverdrawn = id === 'overdraft';
+  if (id.startsWith('declined')) throw new Error('the payment was declined');
+  account.isOverdrawn = id.startsWith('overdraft');
   return 1;
 }
 
@@ -127,6 +129,8 @@ function settleOrThrow(account, now) {
   alarmThrows++;
   throw new Error('the account is overdrawn');
 }
+
+const recurse = (read) => [read(), recurse(read)];
 
 /** Version 1 of a single state whose alarm can throw. */
 export function stateWithFees({ defineStateMachine }) {
@@ -148,13 +152,14 @@ export function stateWithFees({ defineStateMachine }) {
   });
 }
 
-/** The same with an object per account. */
+/** The same with an object per account. The payment `endless` overflows the stack. */
 export function objectsWithFees({ defineObjects }) {
   return defineObjects({
     version: 1,
     initial: newAccount(),
     commands: {
       pay(account, id) {
+        if (id === 'endless') recurse(() => account.payments.at(-1));
         return payWithFees(account, id, this.now);
       },
     },
@@ -163,6 +168,29 @@ export function objectsWithFees({ defineObjects }) {
       at: nextSettlement,
       run(account) {
         settleOrThrow(account, this.now);
+      },
+    },
+  });
+}
+
+/** The same with a row per account. */
+export function tablesWithFees({ defineTables, table }) {
+  return defineTables({
+    version: 1,
+    tables: { accounts: table().index('settled', ({ settled }) => [settled]) },
+    commands: {
+      pay(db, key, id) {
+        if (id === 'endless') recurse(() => db.accounts.get(key));
+        return payWithFees(db.accounts.get(key) ?? db.accounts.set(key, newAccount()), id, this.now);
+      },
+    },
+    queries: { payments: (db, key) => db.accounts.get(key)?.payments ?? [] },
+    alarms: {
+      accounts: {
+        at: nextSettlement,
+        run(_db, account) {
+          settleOrThrow(account, this.now);
+        },
       },
     },
   });

@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { emit, serve } from '../../../scripts/child.mjs';
-import { accounts, alarmThrows, ledger, objectsWithFees, stateWithFees } from './ledger-machine.mjs';
+import { accounts, alarmThrows, ledger, objectsWithFees, stateWithFees, tablesWithFees } from './ledger-machine.mjs';
 
 const { api, checkout, application, version, fault, id, peers, directory, restoreFrom } = JSON.parse(process.argv[2]);
 const load = (name) => import(pathToFileURL(join(checkout, 'packages', name, 'dist/index.js')).href);
@@ -12,7 +12,11 @@ const core = await load('core');
 
 let hasSwitched = false;
 const isFaulty = () => fault === 'always' || (fault === 'after the switch' && hasSwitched);
-const definition = { accounts, ledger, objectsWithFees, stateWithFees }[application](core, version, isFaulty);
+const definition = { accounts, ledger, objectsWithFees, stateWithFees, tablesWithFees }[application](
+  core,
+  version,
+  isFaulty,
+);
 
 function logger(level, message, fields) {
   if (fields?.event === 'version_switched') hasSwitched = true;
