@@ -239,7 +239,7 @@ class LeaderAlarms {
 
   async #run(alarm: Alarm, startedAt: number): Promise<void> {
     const { logger, node } = this.#context;
-    const { attempts, deadline, key } = alarm;
+    const { attempts, key } = alarm;
     let outcome: Outcome = 'returned';
     alarm.position = undefined;
     this.#inFlight++;
