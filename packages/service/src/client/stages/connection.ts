@@ -54,6 +54,8 @@ export interface SentAttempt {
   isProbing?: boolean;
   /** Set if the request was given to a channel during its handshake. */
   handshake?: { readonly channel: ServerChannel; readonly withdrawal: LinkedController };
+  /** Cancels a poll when the client leaves its server, which would otherwise hold it even after the watch has ended. */
+  poll?: LinkedController;
   /** Set if the request was aborted because the client left its server during the handshake. */
   isWithdrawn?: true;
   readonly token?: string | undefined;
@@ -112,6 +114,7 @@ export class ConnectionStage {
 
   #ended(sent: SentAttempt, hasResponse: boolean): void {
     sent.handshake?.withdrawal.unlink();
+    sent.poll?.unlink();
     this.#stranded.delete(sent);
     this.#silence.delete(sent.address, sent, sent.attempt.call.request.isLongPoll === true, hasResponse);
   }
@@ -157,6 +160,7 @@ export class ConnectionStage {
     } else if (isProbing || attempt.call.isRetrySafe) {
       const message = `no response from ${address} before the client switched to ${this.#parts.servers.target}`;
       this.#respond(sent, this.#failed(sent, new ChannelError('RAFT_TIMEOUT', message, isProbing ? 'no' : 'maybe')));
+      sent.poll?.abort(undefined);
     }
   }
 
@@ -229,12 +233,13 @@ export class ConnectionStage {
     const payload = request.encode(header);
     const withdrawal = channel.isConnected === false ? new LinkedController(call.limits.signal) : undefined;
     if (withdrawal !== undefined) sent.handshake = { channel, withdrawal };
+    if (request.cancelsOnTimeout === true) sent.poll = withdrawal ?? new LinkedController(call.limits.signal);
     return channel.request(payload, {
       timeoutMs: awaitsNode ? leftMs : Math.min(attempt.timeoutMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
-      signal: withdrawal?.signal ?? call.limits.signal,
+      signal: (withdrawal ?? sent.poll)?.signal ?? call.limits.signal,
       onLateAnswer: onLateAnswer && ((bytes) => onLateAnswer(decodeServerResponse(protocol, bytes, address, request))),
     });
   }
