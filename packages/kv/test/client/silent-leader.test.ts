@@ -1,3 +1,5 @@
+import type { Connector } from '@raft/core';
+import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { watch } from '../support/outcome.js';
 import { virtualCluster } from '../support/virtual-cluster.js';
@@ -38,6 +40,35 @@ describe('a client whose leader goes silent', () => {
     await cluster.advance(10);
     expect([calls.code, changes.code]).toEqual(['done', 'done']);
   });
+});
+
+it('a client cancels its poll at the silent leader that it leaves', async () => {
+  const cluster = await virtualCluster();
+  const leader = cluster.leaderId();
+  const inner = cluster.network.connector({ id: 'watcher' });
+  let openAtLeader = 0;
+  const connector: Connector = {
+    connect(address) {
+      const channel = inner.connect(address);
+      if (address !== leader) return channel;
+      const request = channel.request.bind(channel);
+      channel.request = (payload, options) => {
+        if (!kvV1.Request.decode(payload).watch) return request(payload, options);
+        openAtLeader++;
+        return request(payload, options).finally(() => openAtLeader--);
+      };
+      return channel;
+    },
+  };
+  const { client } = cluster.connect({ peers: [leader, ...ids], refreshMs: 0, connector });
+  await cluster.run(client.set('key', 'old'));
+  watch(client.watch({ key: 'other' })[Symbol.asyncIterator]().next());
+  await cluster.advance(10);
+  expect(openAtLeader).toBe(1);
+  cluster.network.cutOneWay(leader, 'watcher');
+  cluster.network.block(({ from, to }) => from === leader || to === leader);
+  await cluster.run(client.set('key', 'new'));
+  expect(openAtLeader).toBe(0);
 });
 
 it('a client does not check a server that holds its watches and lock waits', async () => {
