@@ -64,6 +64,22 @@ describe('an alarm that throws', () => {
     },
   );
 
+  test('does not block the leader for all of its trial runs together', async () => {
+    let [runs, longestStreak] = [0, 0];
+    await start(
+      defineStateMachine,
+      (account) => {
+        t.clock.stall(40);
+        longestStreak = Math.max(longestStreak, ++runs);
+        t.clock.defer(() => (runs = 0));
+        renew(account);
+      },
+      ['1'],
+    );
+    await t.clock.advance(5000);
+    expect([failing(), longestStreak]).toEqual([1, 1]);
+  });
+
   test('is not tried by a new leader before that has applied its log', async () => {
     const release = await start(defineObjects, renew, ['1']);
     await t.propose('1', 'repair', 'a');

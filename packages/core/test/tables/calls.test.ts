@@ -155,6 +155,7 @@ describe('a change to a row that another function has replaced', () => {
     ['follows the set', true, (db, row) => [touch(db), row.n++]],
     ['follows an earlier change', true, (db, row) => [row.n++, touch(db), row.n++]],
     ['lies between two sets', true, (db, row) => [touch(db), row.n++, touch(db)]],
+    ['follows a delete and a set', true, (db, row) => [db.a.delete('x'), db.a.set('x', { ...row }), row.n++]],
     ['is nested', true, (db, row) => [(row.tags = []), touch(db), row.tags.push('new')]],
     ['deletes a property', true, (db, row) => [(row.tag = 1), touch(db), delete row.tag]],
     ['precedes the set', false, (db, row) => [row.n++, touch(db)]],

@@ -17,8 +17,8 @@ async function start(release: () => object): Promise<void> {
   onTestFinished(() => t.cluster.end());
 }
 
-/** Returns `value`, but needs some stack for that. */
-const deep = <T>(value: T, depth = 50): T => (depth === 0 ? value : [deep(value, depth - 1)][0]!);
+/** Returns `value`, but needs more stack than V8 needs to compile the code that would mishandle an overflow. */
+const deep = <T>(value: T, depth = 700): T => (depth === 0 ? value : [deep(value, depth - 1)][0]!);
 
 /** Like a function that ignores an invalid URL, and with it a stack overflow. */
 function orElse<T>(get: () => T, fallback: T): T {
@@ -116,14 +116,16 @@ test('a command that recurses without end is rejected, and changes nothing', asy
   expect(await read((db) => db.a.get('x'))).toEqual({ n: 1 });
 });
 
-test('a call can use db 20,000,000 times, and a listed row counts as a use', async () => {
+test('a call can use db 20,000,000 times, where set and list count as 20, and a listed row as one', async () => {
   await start(scripted({ tables: { a: table() } }));
-  await write((db) => db.a.set('x', {}));
+  // The first calls run twice.
+  for (let calls = 0; calls < 10; calls++) await write((db) => db.a.set('x', {}));
   let rounds = 0;
   const endless = (db: Db): void => {
     db.a.list({ limit: 1 });
+    db.a.set('x', {});
     for (rounds = 0; ; rounds++) db.a.get('x');
   };
-  await expect(read(endless)).rejects.toThrow('cannot use db more than 20000000 times; look for an endless loop');
-  expect(rounds).toBe(20_000_000 - 2);
+  await expect(write(endless)).rejects.toThrow(/cannot use db more than 20000000 times.*endless loop/);
+  expect(rounds).toBe(20_000_000 - 41);
 });

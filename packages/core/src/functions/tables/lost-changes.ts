@@ -21,8 +21,13 @@ export class LostChanges {
 
   /** Call this before `set` replaces the draft's row with `row`, its copy of `given`. */
   willSet(draft: Draft, given: unknown, row: object): void {
-    if (this.#objects.size >= MAX_OBJECTS) return this.#objects.clear();
+    if (this.#objects.size >= MAX_OBJECTS) this.#objects.clear();
     this.#objects.set(given, { draft, was: row });
+    this.willReplace(draft);
+  }
+
+  /** Also call this before a delete, because the command may set the row again. */
+  willReplace(draft: Draft): void {
     const { id, view } = draft;
     if (view === undefined) return;
     try {

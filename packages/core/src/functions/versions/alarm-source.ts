@@ -1,3 +1,4 @@
+import type { Clock } from '../../clock.js';
 import { CommandRejectedError } from '../../errors.js';
 import type { LogTime } from '../../node/machine/log-time.js';
 import { requireSync } from '../../util/callbacks.js';
@@ -6,6 +7,7 @@ import { runCommand } from '../calls.js';
 import { missingFields } from '../definition.js';
 import { isLooseCopy } from '../format.js';
 import type { Model, Store } from '../model.js';
+import { pacer } from '../pacer.js';
 import { ALARM, deadlineOf } from './alarm-command.js';
 
 /** An alarm that drops one bad record with each throw gets this many runs on a copy to get past them. */
@@ -59,7 +61,7 @@ export class AlarmSource {
    * Rejects if the alarm would keep throwing without moving its deadline, so that each retry would repeat its changes. Undoing them
    * when the command is applied is not an option: earlier releases keep them, so the replicas would diverge.
    */
-  async tryOnCopy(key: string, now: number, hasThrown: boolean): Promise<void> {
+  async tryOnCopy(key: string, now: number, hasThrown: boolean, clock: Clock): Promise<void> {
     const { definition, format, isKeyed, schema } = this.#model;
     // With tables, a command that throws changes nothing.
     if (schema !== undefined) return;
@@ -72,12 +74,15 @@ export class AlarmSource {
     if (before === undefined || before > now) return;
     const run = (): void => void requireSync(definition.alarm!.run.call(context, copy), 'alarm.run');
     let first: CommandRejectedError | undefined;
+    const pace = pacer(clock);
     for (let runs = 1; ; runs++) {
       const result = runCommand(format, ALARM, run, () => missingFields(definition.initial, copy)[0]);
       if (!(result instanceof CommandRejectedError) || (this.#deadlineOfCopy(copy) ?? before) !== before) return;
       // Later runs see the changes of earlier ones, so their errors can mislead.
       first ??= result;
       if (runs === MAX_TRIAL_RUNS) throw keepCode(first, first.cause);
+      // Each run may scan a large state, and all of them together would cost the leader its office.
+      await pace();
     }
   }
 

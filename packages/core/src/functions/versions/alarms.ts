@@ -238,14 +238,14 @@ class LeaderAlarms {
   }
 
   async #run(alarm: Alarm, startedAt: number): Promise<void> {
-    const { logger, node } = this.#context;
+    const { clock, logger, node } = this.#context;
     const { attempts, key } = alarm;
     let outcome: Outcome = 'returned';
     alarm.position = undefined;
     this.#inFlight++;
     try {
       if (attempts.hasThrown || attempts.mayHaveThrown)
-        await this.#source.tryOnCopy(key, startedAt, attempts.hasThrown);
+        await this.#source.tryOnCopy(key, startedAt, attempts.hasThrown, clock);
       if (!this.#isStopped) await node.propose(this.#source.commandOf(key));
     } catch (error) {
       // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.

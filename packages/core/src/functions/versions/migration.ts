@@ -19,7 +19,7 @@ const AFTER_SWITCH =
   '; nothing is lost: deploy a release whose migration also accepts this data, and gives the same results as before for all other data';
 /** The restore of a backup migrates too, before there is a cluster. */
 const ROWS_AFTER_SWITCH =
-  '; nothing is lost, but a cluster that has already switched needs a release in which the new version keeps the table';
+  "; nothing is lost, but if the cluster has already switched, change back to 'drop' if it switched with that, and otherwise keep the table in the new version";
 
 /** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
 export function migrate(before: Model, from: Store, model: Model, to: Store): void {
