@@ -13,7 +13,8 @@ const read = (code: (db: Db) => unknown) => t.read('1', ...script(code));
 const OVERFLOW = 'Maximum call stack size exceeded';
 
 async function start(release: () => object): Promise<void> {
-  t = await startTickets(release, ['1']);
+  // A snapshot after a switch would migrate the rows before a command does.
+  t = await startTickets(release, ['1'], { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 });
   onTestFinished(() => t.cluster.end());
 }
 
