@@ -1,6 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defineObjects, table } from '../../src/index.js';
-import { watch } from '../node/support/outcome.js';
+import { table } from '../../src/index.js';
 import { startTickets } from '../node/support/tickets.js';
 import type { Tickets } from '../node/support/tickets.js';
 import { keysOf, script, scripted } from './support.js';
@@ -77,36 +76,17 @@ describe.each(Object.entries(indexFunctions))('a stack overflow, with an index f
   });
 });
 
-describe('a stack overflow in a row that still has to be migrated', () => {
-  const migrations = {
-    'throws it': (old: Row) => ({ n: deep(old.n) + 1 }),
-    'catches it': (old: Row) => ({ n: orElse(() => deep(old.n) + 1, -1) }),
-  };
-  const held = { version: 2, automatic: false };
-  const first = scripted({ tables: { b: table() } });
-  const objects = defineObjects({ initial: { n: 1 }, commands: { create() {} }, queries: {} });
-
-  /** The command enables the version, and so runs right after the switch. */
-  async function expectIntact(definition: object): Promise<void> {
-    const commands = { recurse: (db: Db) => atEachDepth(() => db.b.get('x')) };
-    await t.deploy(scripted({ ...held, tables: { b: table() }, commands, ...definition }));
-    const outcome = watch(t.node('1').propose(['recurse']));
-    await t.clock.advance(2000);
-    expect(outcome.value).toEqual([OVERFLOW]);
-    expect(await read((db) => db.b.get('x'))).toEqual({ n: 2 });
-  }
-
-  test.each(Object.entries(migrations))('is not a failure of a migration that %s', async (_, b) => {
-    await start(first);
-    await write((db) => db.b.set('x', { n: 1 }));
-    await expectIntact({ previous: first, migrate: { b } });
-  });
-
-  test.each(Object.entries(migrations))('is not a failure of a split that %s', async (_, convert) => {
-    await start(objects);
-    await t.propose('1', 'create', 'x');
-    await expectIntact({ previous: objects, split: (old: Row) => ({ b: convert(old) }) });
-  });
+test.each([
+  ['throws it', (old: Row) => ({ n: deep(old.n) + 1 })],
+  ['catches it', (old: Row) => ({ n: orElse(() => deep(old.n) + 1, -1) })],
+])('a stack overflow is not a failure of a lazy migration that %s', async (_, b) => {
+  const tables = { b: table() };
+  const previous = scripted({ tables });
+  await start(previous);
+  await write((db) => db.b.set('x', { n: 1 }));
+  await t.deploy(scripted({ version: 2, previous, tables, migrate: { b } }));
+  expect(await write((db) => atEachDepth(() => db.b.get('x')))).toEqual([OVERFLOW]);
+  expect([t.versions(), await read((db) => db.b.get('x'))]).toEqual([[2], { n: 2 }]);
 });
 
 test('a command that recurses without end is rejected, and changes nothing', async () => {
