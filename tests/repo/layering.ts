@@ -55,6 +55,7 @@ export function checkLayering(workspace: Workspace): string[] {
     ...checkConsensus(sources),
     ...checkCycles(sources),
     ...checkNodeFolders(sources),
+    ...checkCoreLayers(sources),
     ...checkPackageCycles(workspace),
   ].toSorted();
 }
@@ -143,6 +144,20 @@ function checkNodeFolders(sources: ReadonlyMap<string, Source>): string[] {
     graph.set(folder, [...new Set([...(graph.get(folder) ?? []), ...used.filter((other) => other !== folder)])]);
   }
   return findCycles(graph).map((cycle) => `packages/core/src/node: folder cycle ${cycle.join(' → ')}`);
+}
+
+/** Pairs of paths in the core's `src`: the first may not import the second. */
+const coreLayers: readonly (readonly [from: RegExp, to: RegExp])[] = [
+  [/^(util\/|serializer\/|(clock|errors|job|logger|messages|state-machine|storage|transport|types)\.ts$)/, /^node\//],
+];
+
+function checkCoreLayers(sources: ReadonlyMap<string, Source>): string[] {
+  const inCore = (path: string): string => /^packages\/core\/src\/(.*)/.exec(path)?.[1] ?? '';
+  return [...sources].flatMap(([path, source]) =>
+    targets(path, source, sources, { types: true })
+      .filter((target) => coreLayers.some(([from, to]) => from.test(inCore(path)) && to.test(inCore(target))))
+      .map((target) => `${path}: may not import ${target}`),
+  );
 }
 
 function checkPackageCycles(workspace: Workspace): string[] {

@@ -73,12 +73,12 @@ export type {
   SnapshotInfo,
   StateMachineVersion,
 } from './node/api.js';
-export type { CommandVersions } from './node/commands/command-versions.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';
 export type {
   Applied,
   AttachContext,
   Codec,
+  CommandVersions,
   RecoveryContext,
   StateMachine,
   StateMachineCodecs,

@@ -1,6 +1,5 @@
 import type { Clock } from './clock.js';
 import type { Logger } from './logger.js';
-import type { CommandVersions } from './node/commands/command-versions.js';
 import type { LogIndex, NodeId, Term } from './types.js';
 
 /** A committed command and its position in the log. */
@@ -200,4 +199,21 @@ export interface StateMachine<
    * function is called when the node stops or fails.
    */
   attach?(context: AttachContext): () => void;
+}
+
+/** Versions the application's commands, to support rolling upgrades. */
+export interface CommandVersions<Command> {
+  /**
+   * The highest command version that this application supports, along with all lower ones. Increment it for each new
+   * kind of command.
+   */
+  readonly latest: number;
+  /**
+   * The highest version that the cluster switches to as soon as all members support it. A higher one is enabled when a
+   * command first needs it, so the application can be rolled back until then. That command waits for the switch.
+   * @defaultValue `latest`
+   */
+  readonly automatic?: number | undefined;
+  /** Returns the version that introduced this kind of command, or 0 for the original commands. */
+  of(command: Command): number;
 }

@@ -1,7 +1,7 @@
 import { requireSync } from '../util/callbacks.js';
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../errors.js';
 import { missingCommandMessage } from '../node/commands/command-names.js';
-import type { CommandVersions } from '../node/commands/command-versions.js';
+import type { CommandVersions } from '../state-machine.js';
 import { definitionCalls } from '../node/machine/warnings.js';
 import type { LogIndex } from '../types.js';
 import { copyThrown, isFlatError } from '../serializer/deep-copy.js';

@@ -1,5 +1,4 @@
-import type { CommandVersions } from '../node/commands/command-versions.js';
-import type { Codec, StateMachine } from '../state-machine.js';
+import type { Codec, CommandVersions, StateMachine } from '../state-machine.js';
 
 /**
  * Functions by name. Each receives the state, followed by the caller's arguments. By default, all of these values must

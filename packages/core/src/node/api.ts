@@ -1,7 +1,7 @@
 import type { RaftError } from '../errors.js';
 import type { JobContext } from '../job.js';
 import type { StateMachineCodecs } from '../state-machine.js';
-import type { Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
+import type { CallOptions, Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
 import type { NodeSettings } from './options/options.js';
 
 /**
@@ -10,12 +10,7 @@ import type { NodeSettings } from './options/options.js';
  */
 export type Role = 'leader' | 'follower' | 'candidate' | 'preCandidate' | 'learner';
 
-export interface CallOptions {
-  /** Milliseconds after which the call rejects. Default 5000, plus the time until a sole founder forms its cluster. */
-  readonly timeoutMs?: number | undefined;
-  /** Aborts the call. */
-  readonly signal?: AbortSignal | undefined;
-}
+export type { CallOptions };
 
 export interface ProposeOptions extends CallOptions {
   /**

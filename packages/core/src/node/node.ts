@@ -14,7 +14,7 @@ import type { RaftError } from '../errors.js';
 import { silent } from '../logger.js';
 import type { JobContext } from '../job.js';
 import { Instruments } from '../observe/instruments.js';
-import type { StateMachineCodecs } from '../state-machine.js';
+import type { CommandVersions, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../util/thrown.js';
 import type { Transport } from '../transport.js';
@@ -42,7 +42,6 @@ import type {
 } from './api.js';
 import { createBackup, streamBackup } from './backup/create.js';
 import { PendingCalls } from './calls/pending-calls.js';
-import type { CommandVersions } from './commands/command-versions.js';
 import { encodeCommands } from './commands/encode-command.js';
 import type { Payload } from './calls/payload.js';
 import { Driver } from './steps/driver.js';

@@ -1,4 +1,4 @@
-import type { CommandVersions } from '../../node/commands/command-versions.js';
+import type { CommandVersions } from '../../state-machine.js';
 import type { ArgumentsOf, FunctionCall, ResultOf, StateMachineDefinition } from '../types.js';
 
 /** The functions as a caller sees them: the object's key precedes their arguments. */

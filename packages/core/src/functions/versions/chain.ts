@@ -1,6 +1,6 @@
 import { MAX_SECOND_VERSION } from '../../consensus/extensions/version-pairs.js';
 import { InvalidArgumentError } from '../../errors.js';
-import type { CommandVersions } from '../../node/commands/command-versions.js';
+import type { CommandVersions } from '../../state-machine.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
 import { checkInteger, checkObject, checkOptional, checkType } from '../../util/check-arguments.js';
 import { printWarning } from '../../util/check-options.js';

@@ -1,25 +1,9 @@
 import { requireSync } from '../../util/callbacks.js';
 import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
+import type { CommandVersions } from '../../state-machine.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { describeVersion, secondVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
-
-/** Versions the application's commands, to support rolling upgrades. */
-export interface CommandVersions<Command> {
-  /**
-   * The highest command version that this application supports, along with all lower ones. Increment it for each new
-   * kind of command.
-   */
-  readonly latest: number;
-  /**
-   * The highest version that the cluster switches to as soon as all members support it. A higher one is enabled when a
-   * command first needs it, so the application can be rolled back until then. That command waits for the switch.
-   * @defaultValue `latest`
-   */
-  readonly automatic?: number | undefined;
-  /** Returns the version that introduced this kind of command, or 0 for the original commands. */
-  of(command: Command): number;
-}
 
 /** Returns the version of a command. Throws {@link CommandVersionError} if this node does not support it. */
 export function commandVersionOf<Command>(command: Command, versions: CommandVersions<Command> | undefined): number {

@@ -1,10 +1,9 @@
 import { InvalidArgumentError } from '../../errors.js';
-import type { Codec } from '../../state-machine.js';
+import type { Codec, CommandVersions } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import { isBytes } from '../../util/realms.js';
 import type { CommandNames } from './command-names.js';
 import { commandVersionOf } from './command-versions.js';
-import type { CommandVersions } from './command-versions.js';
 import type { Payload } from '../calls/payload.js';
 
 const placeholder = new Uint8Array(0);

@@ -1,8 +1,7 @@
 import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
 import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
-import type { AttachContext } from '../../state-machine.js';
-import type { CommandVersions } from '../commands/command-versions.js';
+import type { AttachContext, CommandVersions } from '../../state-machine.js';
 import type { LogTime } from './log-time.js';
 
 /**

@@ -1,10 +1,9 @@
 import type { Clock, Random } from '../../clock.js';
 import type { Logger } from '../../logger.js';
-import type { StateMachine } from '../../state-machine.js';
+import type { CommandVersions, StateMachine } from '../../state-machine.js';
 import type { Storage } from '../../storage.js';
 import type { Transport } from '../../transport.js';
 import type { Address, GroupId, NodeId } from '../../types.js';
-import type { CommandVersions } from '../commands/command-versions.js';
 
 /**
  * Options for {@link createNode}. A test checks the documented defaults against the actual ones. Error messages use the

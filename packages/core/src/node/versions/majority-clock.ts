@@ -50,7 +50,15 @@ export class MajorityClock {
     return this.#isKnown || raft.role !== 'leader' ? Infinity : this.#readAt! + options.raft.heartbeatIntervalMs;
   }
 
-  /** Returns undefined while the time is unknown, and starts the measurements that are due. */
+  /**
+   * Returns undefined while the time is unknown, and starts the measurements that are due.
+   *
+   * Usually a majority agrees with this node's clock, and that is the time. Now suppose that this node leads, and its clock is
+   * set a day ahead. It no longer agrees with its readings of the others, so the doubt begins. Those readings are from before
+   * the jump, and the others may have jumped too, so it asks them again and holds back commands meanwhile. Their responses
+   * show that it is alone, and it continues with the median of the clocks. If a voter is down, it waits an election timeout
+   * for that one, and then decides with a majority.
+   */
   read(now: number, wallNow: number): number | undefined {
     const { loggedTime, options, raft } = this.#host;
     const { voters } = raft.configuration;

@@ -40,7 +40,13 @@ export class PeerClock {
     return isSuspect ? undefined : aheadMs;
   }
 
-  /** Resolves with the skew if the clocks have begun to differ, and otherwise with 0. */
+  /**
+   * Resolves with the skew if the clocks have begun to differ, and otherwise with 0.
+   *
+   * The peer reads its clock at some moment between the request and the response. If the request leaves at 12:00:00, and the
+   * response arrives at 12:00:03 with 12:00:02, the clocks may be equal. With 12:00:10, the peer is at least 7 s ahead. A reading
+   * therefore keeps both bounds, and a slow round trip never looks like a skew.
+   */
   async measure(clock: Clock, ask: () => Promise<CallOutcome>): Promise<number> {
     const [at, before] = [clock.now(), wallTimeOf(clock)];
     const own = before - at;
