@@ -4,6 +4,7 @@ import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
 import type { MachineHosts } from '../node/machine/hosts.js';
 import type { CallKind } from './calls.js';
 import type { Format } from './format.js';
+import type { SortedPages } from './keyed/sorted-pages.js';
 import type { Schema } from './tables/schema.js';
 import type { StateFunctions, StateMachineDefinition } from './types.js';
 
@@ -77,8 +78,8 @@ export interface Store {
 
   // For versions. The caller must not change the states that it gets.
   get(key: string): Item | undefined;
-  /** In key order. */
-  items(): readonly Item[];
+  /** In key order. Only a `previous` from an earlier release of this package returns an array, and needs one in `adopt`. */
+  items(): SortedPages<Item> | readonly Item[];
   /** Resolves with a copy of a state as it was at the call, even if it cannot be stored, or with undefined if there is none. */
   copy(key: string): Promise<unknown>;
   /** Ends all reads of the state, so that the caller may change it. The store must not be used afterward. */
@@ -88,7 +89,23 @@ export interface Store {
    * result can be stored, and separates it from `initial` and other constants. It may do either as late as the first use.
    * Tables get items that convert themselves.
    */
-  adopt(items: readonly Item[], migration: Migration & { readonly before: Model; readonly from: Store }): void;
+  adopt(items: SortedPages<Item>, migration: Migration & Origin): void;
+}
+
+/** The previous version's model and store. */
+export interface Origin {
+  readonly before: Model;
+  readonly from: Store;
+  readonly kept: KeptIndexes | undefined;
+}
+
+/** The indexes that a switch need not build, because a rehearsal has found the same values in both versions. */
+export interface KeptIndexes {
+  /** The store that has them. If the switch passes through several versions, this is the first one's. */
+  readonly store: Store;
+  readonly paths: ReadonlySet<string>;
+  /** The rows that have been written since they were compared. Their values may differ. */
+  readonly unchecked: ReadonlySet<string>;
 }
 
 export interface Migration {

@@ -7,6 +7,7 @@ import { digestOf, runCommand, runQuery } from './calls.js';
 import { missingFields } from './definition.js';
 import { copyInSlices, copyLoosely } from './format.js';
 import { keyedApiOf } from './keyed/snapshot.js';
+import { SortedPages } from './keyed/sorted-pages.js';
 import type { Model, Store, StoreOwner } from './model.js';
 import { StateReaders } from './state-readers.js';
 import { hashValues, valueSource } from './value-digest.js';
@@ -88,12 +89,12 @@ export function openSingleStore(model: Model, { hosts, time }: StoreOwner): Stor
       : valueSource(format, async (limit) => readers.read(hashValues(state, limit && startMeter(limit)))),
     pause: () => readers.pause,
     get: (key) => ({ key, state }),
-    items: () => [{ key: '', state }],
+    items: () => new SortedPages([{ key: '', state }]),
     copy: () => readers.read(copy()),
     close: finishReads,
-    adopt([old], migration) {
+    adopt(items, migration) {
       try {
-        state = migration.convert(old!.state, '');
+        state = migration.convert(items.get('')!.state, '');
       } catch (error) {
         throw migration.failure(error, '');
       }

@@ -32,7 +32,7 @@ function migrateRows(before: Schema, schema: Schema, items: readonly Item[], gua
   let table: TableSchema | undefined;
   let end = '';
   for (const item of items) {
-    // This loop blocks the event loop, so it looks up each table only once.
+    // The items are in order, so each table is looked up only once.
     if (item.key >= end) [table, end] = [schema.tableOf(item.key), boundsOf(before.tableOf(item.key)!).high];
     if (table !== undefined) rows.push(table.migrate === undefined ? item : new LazyRow(item, load));
   }

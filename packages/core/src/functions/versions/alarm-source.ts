@@ -6,7 +6,7 @@ import { keepCode } from '../../util/kept-code.js';
 import { runCommand } from '../calls.js';
 import { missingFields } from '../definition.js';
 import { isLooseCopy } from '../format.js';
-import type { Model, Store } from '../model.js';
+import type { Item, Model, Store } from '../model.js';
 import { pacer } from '../pacer.js';
 import { ALARM, deadlineOf } from './alarm-command.js';
 
@@ -30,8 +30,9 @@ export class AlarmSource {
     return this.#time.now;
   }
 
-  keys(): string[] {
-    return this.#store.items().map(({ key }) => key);
+  /** The objects that exist at this call. */
+  items(): Iterator<Item> {
+    return this.#store.items().values();
   }
 
   hasAlarm(key: string): boolean {

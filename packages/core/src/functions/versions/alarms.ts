@@ -4,6 +4,7 @@ import type { ChangeObserver, Scope } from '../../node/machine/changes.js';
 import type { AlarmContext } from '../../node/machine/versions.js';
 import { Heap } from '../../util/heap.js';
 import { describeThrown } from '../../util/thrown.js';
+import type { Item } from '../model.js';
 import { ALARM } from './alarm-command.js';
 import { AlarmSource } from './alarm-source.js';
 import type { VersionedState } from './state.js';
@@ -97,7 +98,8 @@ class LeaderAlarms {
     (alarm, position) => (alarm.position = position),
   );
   /** The objects that existed at the start and have not been looked at. Undefined before the first step. */
-  #unseen: string[] | undefined;
+  #unseen: Iterator<Item> | undefined;
+  #hasUnseen = true;
   readonly #changed = new Set<string>();
   /** Present while an alarm command is executed. */
   #changedByRun: string[] | undefined;
@@ -162,15 +164,19 @@ class LeaderAlarms {
     this.#wakeAt = Number.POSITIVE_INFINITY;
     // Wait for the entries of earlier leaders, whose times show which alarms may have run.
     if (this.#unseen === undefined && this.#logTime() === undefined) return this.#wakeIn(MIN_COLLECT_MS);
-    const unseen = (this.#unseen ??= this.#source.keys().toReversed());
+    const unseen = (this.#unseen ??= this.#source.items());
     for (const key of this.#changed) {
       this.#changed.delete(key);
-      this.#update(key, unseen.length > 0);
+      this.#update(key, this.#hasUnseen);
       if (clock.now() > startedAt + SLICE_MS) break;
     }
     const refreshedAt = clock.now();
     this.#collectMs = Math.min(MAX_COLLECT_MS, Math.max(MIN_COLLECT_MS, REST_FACTOR * (refreshedAt - startedAt)));
-    while (unseen.length > 0 && clock.now() <= refreshedAt + SLICE_MS) this.#update(unseen.pop()!, true);
+    while (this.#hasUnseen && clock.now() <= refreshedAt + SLICE_MS) {
+      const next = unseen.next();
+      if (next.done === true) this.#hasUnseen = false;
+      else this.#update(next.value.key, true);
+    }
     const now = this.#logTime();
     if (now === undefined) return this.#wakeIn(MIN_COLLECT_MS);
     const sliceEnd = clock.now() + SLICE_MS;
@@ -181,7 +187,7 @@ class LeaderAlarms {
       else void this.#run(alarm, now);
       if (clock.now() > sliceEnd) return this.#wakeIn(0);
     }
-    if (this.#changed.size > 0 || unseen.length > 0) return this.#wakeIn(0);
+    if (this.#changed.size > 0 || this.#hasUnseen) return this.#wakeIn(0);
     if (this.#heap.first === undefined || this.#inFlight >= MAX_IN_FLIGHT) return;
     const delayMs = Math.ceil(this.#heap.first.dueAt - now);
     this.#wakeIn(clock.wallNow === undefined ? delayMs : Math.min(delayMs, POLL_MS));

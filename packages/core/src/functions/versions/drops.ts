@@ -1,8 +1,11 @@
 import { InvalidArgumentError } from '../../errors.js';
-import type { Item, Model, Store } from '../model.js';
+import { SortedPages } from '../keyed/sorted-pages.js';
+import type { Model, Store } from '../model.js';
 import { idOf } from '../tables/rows.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
+
+type Items = ReturnType<Store['items']>;
 
 /** The tables of the chain's first model that a later one removes with `'dropIfEmpty'`, each with that model's position. */
 export function tablesToEmpty(chain: Chain): Map<string, number> {
@@ -15,7 +18,7 @@ export function tablesToEmpty(chain: Chain): Map<string, number> {
 }
 
 /** Throws if `items`, which belong to the chain's first model, have a row that `'dropIfEmpty'` protects. */
-export function checkDrops(chain: Chain, items: readonly Item[], advice: string): void {
+export function checkDrops(chain: Chain, items: Items, advice: string): void {
   for (const [name, position] of tablesToEmpty(chain)) {
     if (!hasRow(items, name)) continue;
     const [last, next] = [versionOf(chain[position - 1]!), versionOf(chain[position]!)];
@@ -31,11 +34,15 @@ export function tablesLosingRows(before: Model, model: Model, store: Store): str
   return names.filter((name) => !model.schema!.tables.has(name) && hasRow(store.items(), name));
 }
 
-function hasRow(items: readonly Item[], table: string): boolean {
+function hasRow(items: Items, table: string): boolean {
   const prefix = idOf(table, '');
   try {
-    // After a split of objects, an item may be a placeholder without a row.
-    return items.some((item) => item.key.startsWith(prefix) && item.state !== undefined);
+    for (const item of new SortedPages(items).range(prefix, undefined)) {
+      if (!item.key.startsWith(prefix)) break;
+      // After a split of objects, an item may be a placeholder without a row.
+      if (item.state !== undefined) return true;
+    }
+    return false;
   } catch {
     // The data exists, although an earlier migration rejects it. That must not keep `'drop'` from removing it.
     return true;

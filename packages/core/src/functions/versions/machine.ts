@@ -110,7 +110,9 @@ export function createVersionedMachine(chain: Chain): object {
     async digestMigration(version, isCanceled, delay) {
       // The leader may already run a release that has replaced 'dropIfEmpty' with 'drop'. Its switch would stop this member.
       state.dropCheck(version)?.();
-      return state.rehearse(version, isCanceled, delay);
+      const digest = await state.rehearse(version, isCanceled, delay);
+      state.expectSwitch(version);
+      return digest;
     },
     dropCheck: (version) => state.dropCheck(version),
     switchTo: (version, kind) => state.switchTo(version, kind),

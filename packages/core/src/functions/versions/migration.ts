@@ -6,7 +6,8 @@ import type { Slices } from '../../serializer/slices.js';
 import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
 import { copyAnyState, copyInSlices, copyState } from '../format.js';
-import type { Item, Migration, Model, Store } from '../model.js';
+import { SortedPages } from '../keyed/sorted-pages.js';
+import type { Item, KeptIndexes, Migration, Model, Store } from '../model.js';
 import { migrateToTables } from '../tables/migration.js';
 import type { Guard } from '../tables/migration.js';
 import { versionOf } from './chain.js';
@@ -22,18 +23,27 @@ const ROWS_AFTER_SWITCH =
   "; nothing is lost, but if the cluster has already switched, change back to 'drop' if it switched with that, and otherwise keep the table in the new version";
 
 /** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
-export function migrate(before: Model, from: Store, model: Model, to: Store): void {
+export function migrate(before: Model, from: Store, model: Model, to: Store, kept: KeptIndexes | undefined): void {
   if (model.droppedIfEmpty?.length) checkDrops([before, model], from.items(), ROWS_AFTER_SWITCH);
   from.close();
   const { convert, failure } = migrationOf(model, AFTER_SWITCH);
   // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
   const needsCopy = before.isKeyed && model.definition.migrate !== undefined;
-  to.adopt(regroup(before, model, from.items(), AFTER_SWITCH), {
+  const items = regroupAll(before, model, new SortedPages(from.items()));
+  to.adopt(Array.isArray(to.items()) ? ([...items.values()] as never) : items, {
     before,
     from,
+    kept,
     convert: (old, key) => convert(needsCopy ? copyAnyState(before.format, old) : old, key),
     failure,
   });
+}
+
+/** Even wrapping each of a million items could cost the leader its office. Unless their keys change, that can wait too. */
+function regroupAll(before: Model, model: Model, items: SortedPages<Item>): SortedPages<Item> {
+  const convert = (some: readonly Item[]): readonly Item[] => regroup(before, model, some, AFTER_SWITCH);
+  const isSplit = model.definition.split !== undefined;
+  return isSplit ? new SortedPages(convert([...items.values()])) : items.converted(convert);
 }
 
 /** Returns the items under the keys that they have in `model`, in key order. */
@@ -57,21 +67,30 @@ export interface Fingerprints {
   readonly after: number;
 }
 
-/** Does the work of all migrations in the chain. They may change the item's state, so pass a copy. */
-export function* rehearse(chain: Chain, item: Item): Slices<Fingerprints> {
-  return { before: yield* fingerprintAfter(chain.slice(0, 1), item), after: yield* fingerprintAfter(chain, item) };
+/** Receives a migrated row's position in each index of its table. */
+export type PositionsListener = (positions: readonly (string | undefined)[]) => void;
+
+/**
+ * Does the work of all migrations in the chain. They may change the item's state, so pass a copy. `onPositions` is called for
+ * each row that the last model gets.
+ */
+export function* rehearse(chain: Chain, item: Item, onPositions?: PositionsListener): Slices<Fingerprints> {
+  const before = yield* fingerprintAfter(chain.slice(0, 1), item);
+  return { before, after: yield* fingerprintAfter(chain, item, onPositions) };
 }
 
-function* fingerprintAfter([before, ...later]: Chain, item: Item): Slices<number> {
+function* fingerprintAfter([before, ...later]: Chain, item: Item, onPositions?: PositionsListener): Slices<number> {
   const model = later[0];
   if (model === undefined) return mix(hashText(item.key), yield* fingerprint(item.state));
   if (model.droppedIfEmpty?.length) checkDrops([before!, model], [item], '');
   let hash = 0;
   for (const each of regroup(before!, model, [item], '')) {
     const { key } = each;
-    const migrated = model.schema ? rehearseRow(model, each) : yield* rehearseState(model, each);
+    const migrated = model.schema
+      ? rehearseRow(model, each, later.length === 1 ? onPositions : undefined)
+      : yield* rehearseState(model, each);
     // The result must not depend on the length of the chain, because releases may reach a version in different steps.
-    if (migrated !== undefined) hash ^= yield* fingerprintAfter(later, { key, state: migrated });
+    if (migrated !== undefined) hash ^= yield* fingerprintAfter(later, { key, state: migrated }, onPositions);
     yield;
   }
   return hash;
@@ -88,9 +107,10 @@ function* rehearseState(model: Model, { key, state }: Item): Slices<unknown> {
 }
 
 /** Reading the state migrates the row. Its new indexes must accept it too. */
-function rehearseRow(model: Model, { key, state }: Item): unknown {
+function rehearseRow(model: Model, { key, state }: Item, onPositions: PositionsListener | undefined): unknown {
   try {
-    model.schema!.positionsOf(model.schema!.tableOf(key)!, key, state as object | undefined);
+    const positions = model.schema!.positionsOf(model.schema!.tableOf(key)!, key, state as object | undefined);
+    onPositions?.(positions);
     return state;
   } catch (error) {
     throw migrationError(model, 'the state', error, '');

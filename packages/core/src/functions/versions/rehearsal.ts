@@ -1,11 +1,12 @@
 import type { Clock } from '../../clock.js';
 import type { MigrationDigest } from '../../node/machine/versions.js';
 import { hashText } from '../../serializer/fingerprint.js';
-import type { Store } from '../model.js';
+import type { Item, KeptIndexes, Store } from '../model.js';
 import { pacer } from '../pacer.js';
 import { tableOf } from '../tables/rows.js';
 import type { Chain } from './chain.js';
 import { tablesToEmpty } from './drops.js';
+import { IndexComparison } from './index-comparison.js';
 import { rehearse, sampleOf } from './migration.js';
 import type { Fingerprints } from './migration.js';
 
@@ -22,6 +23,22 @@ interface Pass {
   readonly keys: ReadonlySet<string> | undefined;
   /** Copies of the states that have changed since the pass was requested. Undefined if the object did not exist. */
   readonly saved: Map<string, Promise<unknown>>;
+  readonly indexes: IndexComparison;
+}
+
+/** The fingerprints of some objects, and the XOR of them all. */
+class Bucket {
+  before = 0;
+  after = 0;
+  readonly #objects = new Map<string, Fingerprints>();
+
+  set(key: string, fingerprints: Fingerprints | undefined): void {
+    const old = this.#objects.get(key);
+    this.before ^= (old?.before ?? 0) ^ (fingerprints?.before ?? 0);
+    this.after ^= (old?.after ?? 0) ^ (fingerprints?.after ?? 0);
+    if (fingerprints === undefined) this.#objects.delete(key);
+    else this.#objects.set(key, fingerprints);
+  }
 }
 
 /**
@@ -36,8 +53,11 @@ export class Rehearsal {
   readonly #chain: Chain;
   readonly #store: Store;
   readonly #clock: Clock | undefined;
-  readonly #buckets = new Map<number, Map<string, Fingerprints>>();
+  readonly #buckets = new Map<number, Bucket>();
   readonly #passes = new Set<Pass>();
+  #indexes: IndexComparison | undefined;
+  /** Set once a switch is near. */
+  #catchUp: (() => void) | undefined;
   #lastPass: Promise<unknown> | undefined;
   /** The keys that have changed since the last pass was requested, or undefined for all keys. */
   #changed: Set<string> | undefined;
@@ -61,15 +81,27 @@ export class Rehearsal {
   willChange(key: string): void {
     if ((this.#changed?.add(key).size ?? 0) > MAX_TRACKED_KEYS) this.#changed = undefined;
     for (const pass of this.#passes) this.#save(pass, key);
+    this.#indexes?.willChange(key);
+    this.#catchUp?.();
+  }
+
+  /** From now on, compares the indexes of written rows in the background. A version that is held must not pay for that. */
+  expectSwitch(hasEnded: () => boolean): void {
+    const clock = this.#clock;
+    this.#catchUp = clock && (() => void this.#indexes?.catchUp(clock, hasEnded));
+    this.#catchUp?.();
+  }
+
+  /** Call this at the switch. A pass that was abandoned halfway through all rows proves nothing, and neither does a running one. */
+  takeIndexes(): KeptIndexes | undefined {
+    return this.#indexes?.take();
   }
 
   /** Covers the state at the time of this call. Passes run one at a time. Resolves with undefined if it is abandoned. */
   run(isCanceled: () => boolean, delay?: Promise<void>): Promise<MigrationDigest | undefined> {
-    const pass: Pass = { keys: this.#changed, saved: new Map() };
-    let keys = pass.keys ? [...pass.keys] : this.#store.items().map(({ key }) => key);
-    // A failed rehearsal keeps a member from starting, but only running members can move these rows. See `Versions.dropCheck`.
-    const skipped = tablesToEmpty(this.#chain);
-    if (skipped.size > 0) keys = keys.filter((key) => !skipped.has(tableOf(key)));
+    if (this.#changed === undefined) this.#indexes = new IndexComparison(this.#chain, this.#store);
+    const pass: Pass = { keys: this.#changed, saved: new Map(), indexes: this.#indexes! };
+    const keys = pass.keys ?? this.#store.items().values();
     this.#changed = new Set();
     this.#passes.add(pass);
     const requestedAt = this.#now;
@@ -98,32 +130,44 @@ export class Rehearsal {
 
   async #run(
     pass: Pass,
-    keys: readonly string[],
+    keys: Iterable<string | Item>,
     isCanceled: () => boolean,
     startedAt: number,
   ): Promise<MigrationDigest | undefined> {
     const pace = pacer(this.#clock);
     const hasEnded = (): boolean => (this.isAbandoned ||= isCanceled());
     if (pass.keys === undefined) this.#buckets.clear();
-    for (const key of keys) {
+    // A failed rehearsal keeps a member from starting, but only running members can move these rows. See `Versions.dropCheck`.
+    const skipped = tablesToEmpty(this.#chain);
+    let firstKey: string | undefined;
+    let count = 0;
+    for (const each of keys) {
+      // A row that is skipped, dropped or deleted has no steps, and there may be a million of those in a row.
+      const rest = pace();
+      if (rest !== undefined) await rest;
       if (hasEnded()) return undefined;
+      const key = typeof each === 'string' ? each : each.key;
+      if (skipped.size > 0 && skipped.has(tableOf(key))) continue;
+      firstKey ??= key;
+      count++;
       const state = await (pass.saved.get(key) ?? this.#store.copy(key));
-      const bucket = this.#bucketOf(key);
-      bucket.delete(key);
-      if (state === undefined) continue;
-      const steps = rehearse(this.#chain, { key, state });
-      let step = steps.next();
-      for (; step.done !== true; step = steps.next()) {
+      const item = { key, state };
+      const steps = state === undefined ? undefined : rehearse(this.#chain, item, pass.indexes.listenerFor(item));
+      let step = steps?.next();
+      for (; step !== undefined && step.done !== true; step = steps!.next()) {
         const pause = pace();
         if (pause !== undefined) await pause;
         if (hasEnded()) return undefined;
       }
-      bucket.set(key, step.value);
+      this.#bucketOf(key).set(key, step?.value);
+      // If the row has been written since this pass was requested, the pass has seen an older state.
+      if (!pass.saved.has(key)) pass.indexes.checked(key);
     }
     if (hasEnded()) return undefined;
-    if (keys.length > 0) {
-      this.#msPerKey = Math.max(MIN_MS_PER_KEY, (this.#now - startedAt) / keys.length);
-      const sample = this.#store.get(keys[0]!);
+    pass.indexes.isComplete = true;
+    if (firstKey !== undefined) {
+      this.#msPerKey = Math.max(MIN_MS_PER_KEY, (this.#now - startedAt) / count);
+      const sample = this.#store.get(firstKey);
       if (sample !== undefined && this.#msPerKey <= MAX_SAMPLE_MS) {
         const check = sampleOf(this.#chain, sample);
         check();
@@ -134,22 +178,15 @@ export class Rehearsal {
     return this.#digest();
   }
 
-  #bucketOf(key: string): Map<string, Fingerprints> {
+  #bucketOf(key: string): Bucket {
     const number = (hashText(key) >>> 0) % BUCKETS;
-    if (!this.#buckets.has(number)) this.#buckets.set(number, new Map());
+    if (!this.#buckets.has(number)) this.#buckets.set(number, new Bucket());
     return this.#buckets.get(number)!;
   }
 
   #digest(): MigrationDigest {
     const digest: Record<string, number> = {};
-    for (const [number, bucket] of this.#buckets) {
-      let [before, after] = [0, 0];
-      for (const each of bucket.values()) {
-        before ^= each.before;
-        after ^= each.after;
-      }
-      digest[`${number}:${before}`] = after;
-    }
+    for (const [number, { after, before }] of this.#buckets) digest[`${number}:${before}`] = after;
     return digest;
   }
 }

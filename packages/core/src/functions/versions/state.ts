@@ -83,10 +83,11 @@ export class VersionedState {
       throw this.#lacks('the log migrates', this.version);
     let { model, store } = this;
     if (kind === 'initial') [model, store] = [target, this.#open(target)];
+    const kept = this.#rehearsals.get(version)?.takeIndexes();
     for (const next of this.#chain.slice(this.#chain.indexOf(model) + 1, this.#chain.indexOf(target) + 1)) {
       const nextStore = this.#open(next);
       const dropped = tablesLosingRows(model, next, store);
-      migrate(model, store, next, nextStore);
+      migrate(model, store, next, nextStore, next === target ? kept : undefined);
       for (const table of dropped) this.hosts.first?.rowsDropped?.(table, versionOf(next));
       [model, store] = [next, nextStore];
     }
@@ -120,6 +121,13 @@ export class VersionedState {
       if (store === this.store) throw error;
       return undefined;
     }
+  }
+
+  /** Call this when the leader has asked for this member's rehearsal of `version`, because the switch usually follows. */
+  expectSwitch(version: number): void {
+    const { hosts, store } = this;
+    const host = hosts.first;
+    this.#rehearsals.get(version)?.expectSwitch(() => store !== this.store || host !== hosts.first);
   }
 
   /** Begins with the active model. */
