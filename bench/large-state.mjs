@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { againstFlag, checkoutsOf } from './harness/compare.mjs';
+import { againstWithoutControlFlag, checkoutsOf } from './harness/compare.mjs';
 import { count, someOf } from './harness/flags.mjs';
 import { freeAddresses, importFrom, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
@@ -18,7 +18,7 @@ With tables, commands have the default timeout. The others have a long one, so t
 Fails if this build has an election, or if one of its commands or operations fails.`;
 
 export const flags = {
-  against: againstFlag,
+  against: againstWithoutControlFlag,
   machines: someOf(['defineStateMachine', 'defineObjects', 'defineTables'], 'state machines'),
   records: count(300_000, 'records of about 80 bytes'),
   rate: count(60, 'commands per second in total'),
@@ -32,14 +32,15 @@ export const flags = {
  */
 export async function run(values, directory) {
   const results = [];
-  for (const [at, [build, checkout]] of [...checkoutsOf(values.against, directory)].entries()) {
+  const checkouts = checkoutsOf(values.against, directory, { control: false });
+  for (const [at, [build, checkout]] of [...checkouts].entries()) {
     for (const machine of values.machines) {
       if (!(machine in (await importFrom('@raft/core', checkout)))) continue;
       const rows = await measureCluster(values, { checkout, machine }, join(directory, `${machine}-${at}`));
       results.push(...rows.map((row) => ({ build, machine, ...row })));
     }
   }
-  const own = results.filter(({ build }) => build === 'this' || build === 'control');
+  const own = results.filter(({ build }) => build === 'this');
   const failures = failuresOf({
     'there was an election': own.some(({ elections }) => elections > 0),
     'a command or an operation failed': own.some(({ failed }) => failed > 0),

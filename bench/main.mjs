@@ -19,6 +19,7 @@ import { describeMachine, formatReport } from './harness/report.mjs';
 const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
   library: 'writes and reads of the three kinds of definitions and raw bytes, compared with hashicorp/raft',
+  transfers: 'transactions on tables through connect(), compared with replicated PostgreSQL',
   coordination: 'lock handoffs, compared with etcd and Redis',
   web: 'requests per second of Express with sessions and a rate limit, compared with Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',
@@ -26,7 +27,7 @@ const benchmarks = {
   maintenance: 'restart and backup time, next to etcd',
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   'large-state': 'pauses and memory of a large state during a snapshot, a backup, a check, a join and a restart',
-  versions: 'a version switch with 100,000 objects, and their alarms',
+  versions: 'rolling deploys that migrate 100,000 objects or 1,000,000 rows, and alarms',
   storage: 'append rate and recovery time of a storage backend',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',
   'active-groups': 'throughput, CPU time and messages of writes to up to 1,000 Raft groups, on both transports',

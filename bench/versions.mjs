@@ -20,20 +20,23 @@ export const description = `Measures versions, time and alarms, with three proce
   deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state (split). A leader
               transfers leadership before it stops, which does not count as an election. A start lasts until the
               member has caught up, and is compared with a restart of the old release.
+  add-field   a rolling deploy whose migrate adds a field to a table with two indexes. Half of the steady writes change
+              an indexed field. The others check with an index that a name is unique, and fail if the result is wrong.
   alarms      an idle cluster with a pending alarm per object, next to one with plain objects, both without automatic
               checks. Then all alarms are due in the same millisecond, under steady writes.
 
 Fails if there is an election, a write fails, pending alarms append an entry, or an alarm does not run exactly once.`;
 
 export const flags = {
-  scenarios: someOf(['deploy', 'alarms'], 'the scenarios to run'),
+  scenarios: someOf(['deploy', 'add-field', 'alarms'], 'the scenarios to run'),
   objects: count(100_000, 'the number of objects'),
+  rows: count(1_000_000, 'the number of rows in add-field'),
   rate: count(300, 'steady writes per second in total'),
   'idle-seconds': positive(5, 'how long the idle clusters are measured'),
 };
 
 /** @type {Record<string, (values: Values, directory: string) => Promise<Outcome>>} */
-const scenarios = { deploy, alarms };
+const scenarios = { deploy, 'add-field': addField, alarms };
 
 /**
  * @param {Values} values
@@ -81,6 +84,7 @@ const termOf = async (members) => Math.max(...(await statusesOf(members)).map(({
 const worstOf = (samples) => ({
   blockMs: Math.max(...samples.map(({ blockMs }) => blockMs)),
   waitMs: Math.max(...samples.map(({ waitMs }) => waitMs)),
+  peakMiB: Math.max(...samples.map(({ peakMiB }) => peakMiB)),
   failed: sum(samples.map(({ failed }) => failed)),
 });
 
@@ -105,13 +109,13 @@ async function deploy(values, directory) {
 }
 
 /**
- * @param {MachineName} old
- * @param {MachineName} next
- * @param {Values} values
+ * Starts a filled cluster under steady writes.
+ * @param {{ machine: MachineName, objects: number }} release
+ * @param {number} rate
  * @param {string} directory
  */
-async function rollOut(old, next, { objects, rate }, directory) {
-  const members = await startCluster({ machine: old, objects }, directory);
+async function startDeploy(release, rate, directory) {
+  const members = await startCluster(release, directory);
   await members[0].call('fill', Date.now() + hourMs);
   const load = { rate: rate / members.length };
   await Promise.all(members.map(({ call }) => call('startWriting', load)));
@@ -135,6 +139,17 @@ async function rollOut(old, next, { objects, rate }, directory) {
     return (await members[at].call('status')).startMs / 1000;
   }
 
+  return { members, beforeSwitch, replace, elections: async () => (await termOf(members)) - expectedTerm };
+}
+
+/**
+ * @param {MachineName} old
+ * @param {MachineName} next
+ * @param {Values} values
+ * @param {string} directory
+ */
+async function rollOut(old, next, { objects, rate }, directory) {
+  const { members, beforeSwitch, replace, elections } = await startDeploy({ machine: old, objects }, rate, directory);
   const restarts = [];
   for (const at of members.keys()) restarts.push(await replace(at, old));
   const oldRelease = worstOf([...beforeSwitch.splice(0), await measure(members)]);
@@ -147,11 +162,11 @@ async function rollOut(old, next, { objects, rate }, directory) {
   for (const { call } of members) await call('snapshot');
   await sleep(settleMs);
   const atSnapshot = await measure(members);
-  const elections = (await termOf(members)) - expectedTerm;
+  const unplanned = await elections();
   await stopCluster(members);
 
   return {
-    elections,
+    elections: unplanned,
     'failed writes': worstOf([oldRelease, ...beforeSwitch, atSwitch, atSnapshot]).failed,
     'start of the old release, s': median(restarts),
     'start of the new release, s': median(starts),
@@ -162,6 +177,54 @@ async function rollOut(old, next, { objects, rate }, directory) {
     'longest block in the next snapshot, ms': atSnapshot.blockMs,
     'longest write while the old release restarts, ms': oldRelease.waitMs,
     'longest write at the switch, ms': atSwitch.waitMs,
+  };
+}
+
+/** @type {(values: Values, directory: string) => Promise<Outcome>} */
+async function addField({ rows, rate }, directory) {
+  const release = /** @type {const} */ ({ machine: 'users', objects: rows });
+  const { members, beforeSwitch, replace, elections } = await startDeploy(release, rate, directory);
+  const startedAt = performance.now();
+  const starts = [];
+  for (const at of members.keys()) {
+    console.error(`replacing member ${at + 1}`);
+    starts.push(await replace(at, 'users with plans'));
+  }
+  const hasSwitched = async () => (await statusesOf(members)).every(({ version }) => version === 2);
+  await waitFor('the switch', hasSwitched, 300_000);
+  const seconds = (performance.now() - startedAt) / 1000;
+  await sleep(settleMs);
+  const atSwitch = await measure(members);
+  // These snapshots migrate the rows that no command has used yet.
+  await Promise.all(members.map(({ call }) => call('snapshot')));
+  await sleep(settleMs);
+  const phases = {
+    'before the switch': worstOf(beforeSwitch),
+    'at the switch': atSwitch,
+    'in the next snapshot': await measure(members),
+  };
+  const { failed } = worstOf(Object.values(phases));
+  const summary = {
+    rows,
+    elections: await elections(),
+    'failed writes': failed,
+    'start of the new release, s': median(starts),
+    'whole deploy, s': seconds,
+  };
+  await stopCluster(members);
+
+  const byPhase = Object.entries(phases).map(([phase, { waitMs, blockMs, peakMiB }]) => ({
+    'adding a field': phase,
+    'longest write, ms': waitMs,
+    'longest block, ms': blockMs,
+    'peak RSS so far, MiB': peakMiB,
+  }));
+  return {
+    tables: [[summary], byPhase],
+    failures: failuresOf({
+      'there was an election while a field was added': summary.elections > 0,
+      'a write failed while a field was added': failed > 0,
+    }),
   };
 }
 

@@ -11,12 +11,14 @@ export const againstFlag = text(
   'compare with commits or built checkouts, and with a control that runs this build again',
 );
 
+export const againstWithoutControlFlag = { ...againstFlag, description: 'compare with commits or built checkouts' };
+
 /**
- * Returns the checkouts by name: `this` and, with `--against`, `control` followed by the others.
+ * Returns the checkouts by name: `this` and, with `--against`, an optional `control` followed by the others.
  * @param {string | undefined} against
  * @param {string} directory Commits are built here.
  */
-export function checkoutsOf(against, directory) {
+export function checkoutsOf(against, directory, { control = true } = {}) {
   const checkouts = new Map([['this', root]]);
   if (against === undefined) return checkouts;
   const names = against.split(',');
@@ -24,7 +26,7 @@ export function checkoutsOf(against, directory) {
     if ((name !== '' && isBuilt(name)) || knowsCommit(name)) continue;
     throw new UsageError(existsSync(name) ? `${name} is not a built checkout` : `commit ${name} is not in this clone`);
   }
-  checkouts.set('control', root);
+  if (control) checkouts.set('control', root);
   for (const [at, name] of names.entries()) {
     const checkout = isBuilt(name) ? resolve(name) : join(directory, `against-${at}`);
     if (!isBuilt(name)) {

@@ -1,7 +1,8 @@
 // One process of the versions benchmark.
+import { randomUUID } from 'node:crypto';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineObjects, defineStateMachine, startNode } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, startNode, table } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
 import { serve } from '../../scripts/child.mjs';
@@ -69,6 +70,33 @@ const allAccounts = () =>
 /** @param {Account} account */
 const migrate = (account) => ({ ...account, name: account.name.toUpperCase() });
 
+/** @typedef {Account & { plan?: string }} User */
+
+/** Each version has its own index functions, as in an application whose row type changes. */
+const userTables = () => ({
+  users: /** @type {typeof table<User>} */ (table)()
+    .index('byName', (user) => [user.name.toLowerCase()])
+    .index('byVisits', (user) => [user.visits]),
+});
+/** @typedef {import('@raft/core').Database<ReturnType<typeof userTables>>} Db */
+
+/** @param {Partial<User>} defaults */
+const userCommands = (defaults) => ({
+  /** @type {(db: Db, from: number, to: number) => void} */
+  openMany(db, from, to) {
+    for (let id = from; id < to; id++) db.users.set(String(id), { ...initial, name: `Account ${id}`, ...defaults });
+  },
+  /** @type {(db: Db, key: string) => number} */
+  visit: (db, key) => ++(db.users.get(key) ?? { visits: 0 }).visits,
+  /** Returns false if the name is taken. @type {(db: Db, name: string) => boolean} */
+  signUp(db, name) {
+    if (db.users.list({ index: 'byName', match: [name.toLowerCase()], limit: 1 }).items.length > 0) return false;
+    db.users.set(name, { ...initial, name, ...defaults });
+    return true;
+  },
+});
+
+const users = defineTables({ version: 1, tables: userTables(), commands: userCommands({}), queries: {} });
 const plainObjects = defineObjects(plain);
 
 const machines = {
@@ -82,7 +110,18 @@ const machines = {
       previous: allAccounts(),
       split: (old) => Object.entries(old.accounts).map(([key, account]) => [key, migrate(account)]),
     }),
+  users: () => users,
+  'users with plans': () =>
+    defineTables({
+      version: 2,
+      previous: users,
+      tables: userTables(),
+      migrate: { users: (user) => ({ ...user, plan: 'free' }) },
+      commands: userCommands({ plan: 'free' }),
+      queries: {},
+    }),
 };
+const hasTables = machine === 'users' || machine === 'users with plans';
 
 const create = /** @type {() => import('@raft/core').StateMachine<readonly unknown[]>} */ (
   /** @type {unknown} */ (machines[machine]())
@@ -124,9 +163,10 @@ const commands = {
    */
   async fill(expiresAt) {
     for (let from = 0; from < objects; from += 1000) {
-      const keys = Array.from({ length: Math.min(1000, objects - from) }, (_, at) => String(from + at));
+      const to = Math.min(objects, from + 1000);
+      const keys = Array.from({ length: to - from }, (_, at) => String(from + at));
       await node.proposeMany(
-        keys.map((key) => ['open', key, `account ${key}`, expiresAt]),
+        hasTables ? [['openMany', from, to]] : keys.map((key) => ['open', key, `account ${key}`, expiresAt]),
         setup,
       );
     }
@@ -137,10 +177,17 @@ const commands = {
    */
   async startWriting({ rate, key }) {
     const session = await node.openSession(setup);
+    async function write() {
+      const target = key ?? String(Math.floor(Math.random() * objects));
+      if (!hasTables || Math.random() < 0.5) return void (await session.propose(['visit', target]));
+      const isNew = Math.random() < 0.5;
+      const name = isNew ? randomUUID() : `ACCOUNT ${target}`;
+      if ((await session.propose(['signUp', name])) !== isNew) throw new Error(`wrong uniqueness check of ${name}`);
+    }
     async function visit() {
       const sentAt = performance.now();
       try {
-        await session.propose(['visit', key ?? String(Math.floor(Math.random() * objects))]);
+        await write();
         return performance.now() - sentAt;
       } catch (error) {
         console.error(`a write failed: ${String(error)}`);
@@ -158,7 +205,13 @@ const commands = {
     const all = await Promise.all(waits.splice(0));
     const blockMs = delays.max / 1e6;
     delays.reset();
-    return { blockMs, waitMs: Math.max(0, ...all.filter(Number.isFinite)), failed: all.filter(Number.isNaN).length };
+    const peakMiB = process.resourceUsage().maxRSS / 1024;
+    return {
+      blockMs,
+      peakMiB,
+      waitMs: Math.max(0, ...all.filter(Number.isFinite)),
+      failed: all.filter(Number.isNaN).length,
+    };
   },
   transferLeadership: () => node.transferLeadership(),
   snapshot: () => node.snapshot(setup),

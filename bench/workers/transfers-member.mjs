@@ -1,0 +1,22 @@
+// One member of the transfers benchmark.
+import { serve } from '../../scripts/child.mjs';
+import { importFrom } from '../harness/processes.mjs';
+import { defineBank } from './bank.mjs';
+
+/** @type {{ checkout: string, id: string, peers: Record<string, string>, directory: string }} */
+const { checkout, id, peers, directory } = JSON.parse(process.argv[2]);
+/** @type {typeof import('@raft/core')} */
+const core = await importFrom('@raft/core', checkout);
+const { nodeService } = await importFrom('@raft/service', checkout);
+const { fileStorage } = await importFrom('@raft/storage-file', checkout);
+const { tcpTransport } = await importFrom('@raft/transport-tcp', checkout);
+
+await core.startNode({
+  id,
+  bootstrap: peers,
+  transport: tcpTransport,
+  storage: fileStorage({ directory }),
+  stateMachine: defineBank(core)(),
+  service: nodeService,
+});
+serve({});
