@@ -148,7 +148,10 @@ function checkNodeFolders(sources: ReadonlyMap<string, Source>): string[] {
 
 /** Pairs of paths in the core's `src`: the first may not import the second. */
 const coreLayers: readonly (readonly [from: RegExp, to: RegExp])[] = [
-  [/^(util\/|serializer\/|(clock|errors|job|logger|messages|state-machine|storage|transport|types)\.ts$)/, /^node\//],
+  [
+    /^(util\/|serializer\/|(call-options|clock|errors|job|logger|messages|state-machine|storage|transport|types)\.ts$)/,
+    /^node\//,
+  ],
 ];
 
 function checkCoreLayers(sources: ReadonlyMap<string, Source>): string[] {

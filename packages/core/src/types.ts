@@ -94,10 +94,3 @@ export interface SnapshotMeta {
   /** Index of the entry that established the configuration; 0 for a new cluster's initial configuration. */
   readonly configurationIndex: LogIndex;
 }
-
-export interface CallOptions {
-  /** Milliseconds after which the call rejects. Default 5000, plus the time until a sole founder forms its cluster. */
-  readonly timeoutMs?: number | undefined;
-  /** Aborts the call. */
-  readonly signal?: AbortSignal | undefined;
-}

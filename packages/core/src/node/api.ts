@@ -1,7 +1,8 @@
 import type { RaftError } from '../errors.js';
 import type { JobContext } from '../job.js';
 import type { StateMachineCodecs } from '../state-machine.js';
-import type { CallOptions, Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
+import type { CallOptions } from '../call-options.js';
+import type { Address, GroupId, LogIndex, NodeId, Term, TermRun } from '../types.js';
 import type { NodeSettings } from './options/options.js';
 
 /**

@@ -2,7 +2,7 @@ import { guardLogger } from './callbacks.js';
 import { checkObject, isSignal, wrongNumber, wrongType } from './check-arguments.js';
 import { InvalidArgumentError } from '../errors.js';
 import type { Logger } from '../logger.js';
-import type { CallOptions } from '../types.js';
+import type { CallOptions } from '../call-options.js';
 import { countTypos } from './typos.js';
 
 /** The default for an options parameter, for which {@link checkOptions} has nothing to do. */
