@@ -69,14 +69,22 @@ export class SilenceWatch<Sent> {
     const waiting = this.#waiting.get(address);
     if (waiting?.attempts.delete(sent) !== true) return;
     if (!isLongPoll) waiting.calls--;
-    if (waiting.attempts.size === 0) this.#waiting.delete(address);
-    if (!this.#isOwed(waiting)) return stop(waiting);
+    if (!this.#isOwed(waiting)) return this.#rest(waiting, hasResponse);
     if (!hasResponse) return;
     waiting.check?.abort();
     waiting.check = undefined;
     waiting.passed = 0;
     waiting.since = this.#lifetime.clock.now();
     this.#schedule(waiting);
+  }
+
+  /** After a response the timer keeps running, because a lone caller would otherwise set and cancel one for each call. */
+  #rest(waiting: Waiting<Sent>, hasResponse: boolean): void {
+    waiting.check?.abort();
+    waiting.since = waiting.check = undefined;
+    // The timer of a slow server would be too late for the next call.
+    if (!hasResponse || waiting.passed > 0) stop(waiting);
+    if (waiting.attempts.size === 0 && waiting.timer === undefined) this.#waiting.delete(waiting.address);
   }
 
   #isOwed({ address, attempts, calls }: Waiting<Sent>): boolean {
@@ -92,7 +100,8 @@ export class SilenceWatch<Sent> {
     if (at <= lifetime.clock.now()) return void this.#check(waiting);
     waiting.timer = lifetime.wakeAt(at, undefined, () => {
       waiting.timer = undefined;
-      this.#schedule(waiting);
+      if (waiting.attempts.size === 0) this.#waiting.delete(waiting.address);
+      else this.#schedule(waiting);
     });
   }
 

@@ -58,6 +58,8 @@ describe.each(worlds)('concurrent calls (%s)', (_client, world) => {
     await clock.settle();
     const values = calls.map(({ value }) => value);
     expect(values).toEqual(calls.map((_, i) => `of key-${i}`));
+    // The timer that watches for a silent server runs out, and is not set again.
+    await clock.advance(200);
     expect(clock.timers).toBe(0);
   });
 

@@ -356,7 +356,8 @@ describe.each(worlds)('an abort (%s)', (_client, world) => {
     servers.on('a', respondsWith(new OverloadedError('full')));
     const abort = new AbortController();
     const write = watch(client.propose('k', { signal: abort.signal }));
-    await clock.settle();
+    // Let the timer that watches for a silent server run out.
+    await clock.advance(200);
     expect(clock.timers).toBe(1);
     abort.abort();
     await clock.settle();

@@ -1,5 +1,5 @@
 import type { kvV1 } from '@raft/proto';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { ClientOptions } from '../../src/index.js';
 import { watch } from '../fakes/outcome.js';
 import { alive, type Asked, leads, proposed, silent } from '../fakes/servers.js';
@@ -44,6 +44,15 @@ describe.each(worlds)('a client at a silent leader (%s)', (_, makeWorld) => {
     servers.asked.length = 0;
     await clock.advance(1000);
     expect(servers.order).toBe('');
+  });
+
+  it('does not set a timer for each call of a lone caller', async () => {
+    const { clock, client, servers } = await setUp();
+    servers.on('a', leads);
+    const setTimer = vi.spyOn(clock, 'setTimer');
+    for (let count = 0; count < 10; count++) await client.read('k');
+    // The channel sets one for each request.
+    expect(setTimer).toHaveBeenCalledTimes(10);
   });
 
   it('leaves a write without a session where it is, and sends later calls to the new leader', async () => {
