@@ -4521,11 +4521,12 @@ export const kv = $root.kv = (() => {
             Request.prototype.setTtl = null;
             Request.prototype.autopilot = null;
             Request.prototype.subscribe = null;
+            Request.prototype.proposeBatch = null;
             Request.prototype.session = null;
             Request.prototype.forward = false;
             Request.prototype.historyId = null;
 
-            $defineOneOf(Request.prototype, "body", ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot", "subscribe"]);
+            $defineOneOf(Request.prototype, "body", ["get", "set", "delete", "compareAndSet", "list", "status", "watch", "openSession", "keepSession", "closeSession", "members", "previewMembers", "changeMembers", "transferLeadership", "snapshot", "configure", "propose", "read", "check", "backup", "getMany", "transaction", "grantLease", "renewLeases", "revokeLease", "listLeases", "waitForLock", "batch", "grantPermit", "listLocks", "setTtl", "autopilot", "subscribe", "proposeBatch"]);
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(Request.prototype, "_historyId", ["historyId"]);
@@ -4608,6 +4609,8 @@ export const kv = $root.kv = (() => {
                     $root.kv.v1.InstanceReport.encode(message.autopilot, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.subscribe != null && $hasOwn.call(message, "subscribe"))
                     $root.kv.v1.SubscribeRequest.encode(message.subscribe, writer.uint32(330).fork(), _depth + 1).ldelim();
+                if (message.proposeBatch != null && $hasOwn.call(message, "proposeBatch"))
+                    $root.kv.v1.BatchRequest.encode(message.proposeBatch, writer.uint32(338).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -4872,6 +4875,13 @@ export const kv = $root.kv = (() => {
                                 break;
                             message.subscribe = $root.kv.v1.SubscribeRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.subscribe);
                             message.body = "subscribe";
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.proposeBatch = $root.kv.v1.BatchRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.proposeBatch);
+                            message.body = "proposeBatch";
                             continue;
                         }
                     case 15: {

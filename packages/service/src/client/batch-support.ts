@@ -38,7 +38,8 @@ export class BatchSupport {
   async #probe(channel: Channel, timeoutMs: number): Promise<void> {
     this.#known.set(channel, this.#clock.now() + probeIntervalMs);
     try {
-      const response = this.#protocol.decode(await channel.request(encodeBatch({ timeoutMs }, []), { timeoutMs }));
+      const probe = encodeBatch({ timeoutMs }, [], this.#protocol.batchTag);
+      const response = this.#protocol.decode(await channel.request(probe, { timeoutMs }));
       // Other errors prove nothing. An overloaded server responds without reading the request.
       if (isError(response) && response.error.code === 'RAFT_INVALID_ARGUMENT') this.#known.set(channel, true);
     } catch {

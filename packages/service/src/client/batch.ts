@@ -13,10 +13,12 @@ export interface Command<Result = unknown> extends Pick<
   /** The size of the command, serialized as a Request that has only a body. */
   readonly length: number;
   /**
-   * Whether the result is known to be small. Any other command is sent on its own, because a server omits the results
-   * that do not fit in the response to a batch.
+   * Whether the result is small. Any other command is sent on its own. For a `batch` this must be certain, because a
+   * server omits the results that do not fit in the response. For a `propose_batch` a guess is enough.
    */
   readonly hasSmallResult: boolean;
+  /** See `Protocol.batchTag`. */
+  readonly batchTag?: number;
   write(out: Uint8Array, at: number): void;
   /** Converts the response, which has the command's `type`, to the caller's result. */
   result(answer: Answer): Result;
@@ -115,8 +117,9 @@ export class Batch implements BatchRequest {
     const isLone = this.size === 1;
     const { end } = this.#members[this.size - 1]!;
     const bodyBytes = isLone ? this.#members[0]!.command.length : this.bytes;
+    const tag = this.#members[0]!.command.batchTag ?? batchTag;
     const prefixAt = headerBytes(header);
-    const bodyAt = isLone ? prefixAt : prefixAt + varintBytes(batchTag) + varintBytes(bodyBytes);
+    const bodyAt = isLone ? prefixAt : prefixAt + varintBytes(tag) + varintBytes(bodyBytes);
     let out: Uint8Array;
     if (this.#ownsHeadroom) {
       this.#ownsHeadroom = false;
@@ -126,7 +129,7 @@ export class Batch implements BatchRequest {
       out.set(this.#buffer.subarray(end - bodyBytes, end), bodyAt);
     }
     writeHeader(out, header);
-    if (!isLone) writeVarint(out, writeVarint(out, prefixAt, batchTag), bodyBytes);
+    if (!isLone) writeVarint(out, writeVarint(out, prefixAt, tag), bodyBytes);
     return out;
   }
 

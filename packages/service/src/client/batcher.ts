@@ -1,9 +1,9 @@
 import type { CallOptions } from '@raft/core';
-import { batchElementBytes } from '../wire/batch.js';
+import { batchElementBytes, maxProposeBatchCommands } from '../wire/batch.js';
 import { Batch, type Command } from './batch.js';
 
 /** A full batch is sent immediately, so that the server works on it while the client fills the next one. */
-const maxCommands = 64;
+const maxCommands = maxProposeBatchCommands;
 /** Keeps a small command from waiting for a large one on a slow link. A larger command is sent on its own. */
 const maxBytes = 30 * 1024;
 

@@ -21,6 +21,7 @@ import {
 } from '@raft/core/internal';
 import { bytesFieldBytes, varintBytes, writeVarint } from '@raft/proto/wire';
 import { resultLost } from '../errors.js';
+import { maxBatchedResultBytes, proposeBatchTag } from '../wire/batch.js';
 import { readLevelToProto } from '../wire/read-level.js';
 import { protoRequest } from '../wire/request.js';
 import { valueFormats } from '../wire/values.js';
@@ -138,19 +139,27 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
   return new StateMachineClient(dispatcher, codecs);
 }
 
+/**
+ * Commands share requests once this many results in a row were small. A server starts all commands of a batch together,
+ * whereas it can pace single commands with large results to the speed of the connection.
+ */
+const smallResultsToBatch = 16;
+
 const proposeTag = 0xaa;
 const commandTag = 0x0a;
 
 /** A ProposeRequest, encoded by hand because it is on the hot path. */
 class Proposal implements Command {
   readonly type = 'propose';
-  readonly hasSmallResult = false;
+  readonly batchTag = proposeBatchTag;
+  readonly hasSmallResult: boolean;
   readonly length: number;
   readonly result: (answer: Response) => unknown;
   readonly #command: Uint8Array | null;
   readonly #bodyBytes: number;
 
-  constructor(command: Uint8Array | null, result: (answer: Response) => unknown) {
+  constructor(command: Uint8Array | null, hasSmallResult: boolean, result: (answer: Response) => unknown) {
+    this.hasSmallResult = hasSmallResult;
     this.#command = command;
     this.#bodyBytes = command === null ? 0 : bytesFieldBytes(command.length);
     this.length = varintBytes(proposeTag) + varintBytes(this.#bodyBytes) + this.#bodyBytes;
@@ -171,6 +180,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   readonly #subscriptions: Subscriptions;
   #lastWriteIndex: LogIndex = 0;
   #lastWriteHistory: History | undefined;
+  #smallResults = 0;
 
   constructor(dispatcher: Dispatcher<StateMachineAnswer>, codecs: StateMachineCodecs) {
     super(dispatcher);
@@ -187,7 +197,10 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     try {
       options = checkCall('propose', options, callOptionNames, this.#dispatcher.options.logger);
-      return this.#dispatcher.submit(new Proposal(this.#formats.command.encode(command), this.#resultOf), options);
+      // Only a command in a session can ask for its result again.
+      const mayShare = this.#smallResults >= smallResultsToBatch && this.#dispatcher.options.sessions;
+      const proposal = new Proposal(this.#formats.command.encode(command), mayShare, this.#resultOf);
+      return this.#dispatcher.submit(proposal, options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -195,6 +208,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
 
   readonly #resultOf = (answer: Response): unknown => {
     const { result, index } = answer as StateMachineAnswer & { readonly type: 'propose' };
+    this.#smallResults = (result?.length ?? 0) > maxBatchedResultBytes ? 0 : this.#smallResults + 1;
     // In a new history, indexes may be lower than before.
     if (index > this.#lastWriteIndex || this.#lastWriteHistory?.isCurrent === false) this.#lastWriteIndex = index;
     this.#lastWriteHistory = this.#dispatcher.history.current;

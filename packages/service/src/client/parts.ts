@@ -1,5 +1,6 @@
 import type { ErrorResponse } from '../wire/response.js';
 import { type Answer, type BatchAnswer, isError } from './request.js';
+import { resultHeld } from './responses.js';
 
 /** Consecutive commands of a batch that continue as one call. */
 export interface Part {
@@ -13,7 +14,10 @@ export function singleParts(size: number): Part[] {
   return Array.from({ length: size }, (_, from) => ({ from, to: from + 1 }));
 }
 
-/** Divides a batch into runs of commands that all succeeded, or all failed with the same error. */
+/**
+ * Divides a batch into runs of commands that all succeeded, or all failed with the same error. A command whose
+ * result is held continues on its own.
+ */
 export function partsByOutcome(response: BatchAnswer): Part[] {
   const { answers } = response;
   const parts: Part[] = [];
@@ -26,6 +30,7 @@ export function partsByOutcome(response: BatchAnswer): Part[] {
 }
 
 function isSameOutcome(a: Answer, b: Answer): boolean {
+  if (a === resultHeld) return false;
   return isError(a) ? isError(b) && isSameError(a, b) : !isError(b);
 }
 

@@ -4,6 +4,13 @@ import { decodeBatchResponse } from '../wire/batch.js';
 import type { ErrorResponse } from '../wire/response.js';
 import type { Answer, BatchAnswer, BatchRequest, PreparedRequest, Protocol } from './request.js';
 
+/** The outcome of a command in a batch that was applied, and whose large result the server holds for a retry. */
+export const resultHeld: ErrorResponse = {
+  type: 'error',
+  error: new RaftError('RAFT_OVERLOADED', 'the result was too large for its batch', { maybeDone: true }),
+  maybeDone: true,
+};
+
 /** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
 export function decodeServerResponse(
   protocol: Protocol<Answer>,
@@ -30,10 +37,14 @@ function decodeBatch(protocol: Protocol<Answer>, bytes: Uint8Array, batch: Batch
   const answers: Answer[] = [];
   for (let at = 0; at < batch.size; at++) {
     const answer =
-      typeof outcomes === 'number' ? expandCompact(protocol, outcomes + at) : protocol.decode(outcomes[at]!);
+      typeof outcomes === 'number' ? expandCompact(protocol, outcomes + at) : decodeElement(protocol, outcomes[at]!);
     answers.push(expectType(answer, batch.typeAt(at)));
   }
   return { type: 'batch', answers };
+}
+
+function decodeElement(protocol: Protocol<Answer>, bytes: Uint8Array): Answer {
+  return bytes.length === 0 ? resultHeld : protocol.decode(bytes);
 }
 
 function expectType(response: Answer, type: string): Answer {

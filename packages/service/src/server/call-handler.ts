@@ -11,8 +11,10 @@ import { describeService, type Route, type Routes, shortResponseBytes } from './
 interface ReceivedCall extends QueuedCall, WindowedCall {
   /** Undefined if the request is malformed or has no route. */
   readonly request: ParsedRequest<Route> | undefined;
-  /** Undefined if the route needs no window, or the transport has no backpressure. */
+  /** Undefined if the route needs no window, or the transport does not identify its connections. */
   readonly window: ResultWindow<ReceivedCall> | undefined;
+  /** The request is the retry of a command whose result the window holds. */
+  readonly isFetch: boolean;
   isCanceled: boolean;
 }
 
@@ -35,8 +37,8 @@ export function callHandler(
   const enqueue = queueCalls(start, reject, () => context.clock.now());
   const windows = new WeakMap<Caller, ResultWindow<ReceivedCall>>();
 
-  function windowOf({ caller, whenRoom }: Call): ResultWindow<ReceivedCall> | undefined {
-    if (caller === undefined || whenRoom === undefined) return undefined;
+  function windowOf({ caller }: Call): ResultWindow<ReceivedCall> | undefined {
+    if (caller === undefined) return undefined;
     let window = windows.get(caller);
     if (window === undefined) windows.set(caller, (window = new ResultWindow(context.clock, context.answers, enqueue)));
     return window;
@@ -54,7 +56,11 @@ export function callHandler(
     const route = request?.type;
     const isUrgent = route?.isUrgent === true;
     const isOrdered = route?.kind === 'command' && !isUrgent;
-    const window = isOrdered || route?.reread !== undefined ? windowOf(call) : undefined;
+    const isPaced = call.whenRoom !== undefined;
+    const window = isOrdered || (isPaced && route?.reread !== undefined) ? windowOf(call) : undefined;
+    const session = request?.session;
+    const isSingle = isOrdered && route.countOf === undefined;
+    const isFetch = isSingle && session !== undefined && window?.held.has(session) === true;
     const received: ReceivedCall = {
       call,
       request,
@@ -62,7 +68,8 @@ export function callHandler(
       bytes: call.payload.length,
       isUrgent,
       window,
-      mayBeLarge: window !== undefined && mayBeLarge(request!),
+      isFetch,
+      largeResults: window === undefined || isFetch || !isPaced ? 0 : largeResultsOf(request!, requests),
       blockedMs: 0,
       isCanceled: false,
     };
@@ -72,7 +79,10 @@ export function callHandler(
       window.cancel(received);
     };
     call.oncancel = oncancel;
-    if (isOrdered) window.admit(received);
+    // A fetch makes room in the window, so it must not wait for room.
+    if (!isOrdered || isFetch) return enqueue(received);
+    window.prune(session);
+    if (isPaced) window.admit(received);
     else enqueue(received);
   }
 
@@ -99,8 +109,9 @@ export function callHandler(
     if (historyId !== undefined) context.history.check(historyId);
     const controller = route.abort && new AbortController();
     const options = { timeoutMs, waitedMs, signal: controller?.signal, session, forward, call, caller };
-    const performing = route.perform(body, options);
-    if (!(performing instanceof Promise)) {
+    const held = received.isFetch ? window!.held.take(session!) : undefined;
+    const performing = held === undefined ? route.perform(body, options) : undefined;
+    if (held === undefined && !(performing instanceof Promise)) {
       call.respond(route.encode(performing));
       return window?.finish(received, undefined);
     }
@@ -137,19 +148,28 @@ export function callHandler(
         fail(error);
       }
     };
-    performing.then(
+    if (held !== undefined) return window!.send(received, { ...held, isRead: false, wasHeld: true, deliver });
+    (performing as Promise<unknown>).then(
       (reply: unknown) => {
         let bytes: number | undefined;
+        let heldBytes = 0;
         try {
           bytes = route.bytesOf?.(reply) ?? 0;
+          if (bytes > shortResponseBytes && route.takeLarge !== undefined) {
+            const large = route.takeLarge(reply);
+            if (!received.isCanceled) window?.hold(received, session!, large, timeoutMs);
+            for (const result of large) heldBytes += result.bytes;
+            bytes -= heldBytes;
+          }
           if (bytes > shortResponseBytes) bytes = route.trim?.(reply) ?? bytes;
           if (bytes <= shortResponseBytes || received.isCanceled) deliver(reply);
-          else if (window === undefined) context.answers.schedule(call, bytes, deliver.bind(undefined, reply));
-          else window.send(received, { reply, bytes, isRead: route.kind === 'read', deliver });
+          else if (window === undefined || call.whenRoom === undefined)
+            context.answers.schedule(call, bytes, deliver.bind(undefined, reply));
+          else window.send(received, { reply, bytes, isRead: route.kind === 'read', wasHeld: false, deliver });
         } catch (error) {
           fail(error);
         }
-        window?.finish(received, bytes);
+        window?.finish(received, bytes === undefined ? undefined : bytes + heldBytes);
       },
       (error: unknown) => {
         fail(error);
@@ -170,6 +190,11 @@ export function callHandler(
   }
 
   return receive;
+}
+
+/** Any other batch counts as one result, because its reply is trimmed. */
+function largeResultsOf(request: ParsedRequest<Route>, commands: number): number {
+  return request.type.takeLarge === undefined ? Number(mayBeLarge(request)) : commands;
 }
 
 function mayBeLarge({ type: route, body }: ParsedRequest<Route>): boolean {

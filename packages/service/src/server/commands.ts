@@ -1,10 +1,20 @@
 import { InvalidArgumentError, RaftError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
 import { WireReader } from '@raft/proto/wire';
-import { batchTag, countBatch, encodeBatchResponse, maxBatchBytes, parseBatch } from '../wire/batch.js';
+import {
+  batchTag,
+  countBatch,
+  encodeBatchResponse,
+  maxBatchBytes,
+  maxBatchedResultBytes,
+  maxProposeBatchCommands,
+  parseBatch,
+  proposeBatchTag,
+} from '../wire/batch.js';
 import { encodeError } from '../wire/response.js';
 import { CommandBatch, type CommandTarget } from './command-batch.js';
 import type { ServiceContext } from './context.js';
+import type { LargeResult } from './held-results.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
 /** One type of request that is appended to the log. */
@@ -32,6 +42,9 @@ export interface Commands<Command, Result, Reply> extends CommandTarget<Command,
 
 /** The approximate size of an error response. */
 const errorBytes = 256;
+
+/** Marks a result that is held for a retry. It is sent as an empty response. */
+const resultHeld = new RaftError('RAFT_OVERLOADED', 'the result is held for a retry', { maybeDone: true });
 
 /**
  * Returns a route for each type of command, and the route for a batch of them. A single command is served as a batch of
@@ -115,7 +128,36 @@ export function commandRoutes<Command, Result, Reply>(
     },
   };
 
+  const proposeBatchRoute: Route<Batch> = {
+    tag: proposeBatchTag,
+    role: 'write',
+    kind: 'command',
+    countOf: countBatch,
+    perform(body, options) {
+      // Results are held by connection. This error fails the call, so the client sends its commands one by one.
+      if (options.caller === undefined) throw new DecodeError('this transport does not support propose_batch');
+      const requests = parseBatch(body, maxProposeBatchCommands);
+      if (options.session === undefined) throw new InvalidArgumentError('a propose_batch needs a session');
+      const batch = check(requests);
+      return batch.propose(options) ?? Promise.resolve(batch);
+    },
+    encode: (batch) => encodeBatchResponse(encodeEach(batch, commands, context)),
+    bytesOf: (batch) => responseBytes(batch, commands),
+    takeLarge(batch) {
+      const large: LargeResult[] = [];
+      for (let position = 0; position < batch.size; position++) {
+        const bytes = batch.errorAt(position) === undefined ? commands.bytesOf(batch.replies[position]!) : 0;
+        if (bytes <= maxBatchedResultBytes) continue;
+        const reply: Outcomes<Reply> = { size: 1, replies: [batch.replies[position]!], errorAt: () => undefined };
+        large.push({ position, reply, bytes });
+        batch.omit(position, resultHeld);
+      }
+      return large;
+    },
+  };
+
   const routes = Object.fromEntries(Object.entries(commands.types).map(([name, type]) => [name, singleRoute(type)]));
+  if ('propose' in routes) routes['proposeBatch'] = proposeBatchRoute;
   return { routes, batch: batchRoute };
 }
 
@@ -152,6 +194,10 @@ function encodeEach<Reply>(batch: Outcomes<Reply>, encoding: Encoding<Reply>, co
   const responses: Uint8Array[] = [];
   for (let at = 0; at < batch.size; at++) {
     const error = batch.errorAt(at);
+    if (error === resultHeld) {
+      responses.push(new Uint8Array(0));
+      continue;
+    }
     if (error !== undefined) {
       responses.push(encodeError(error instanceof RaftError ? error : new InvalidArgumentError(error.message)));
       continue;

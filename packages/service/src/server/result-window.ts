@@ -1,4 +1,6 @@
 import type { Call, Clock } from '@raft/core';
+import type { OrderedPosition } from '@raft/core/internal';
+import { HeldResults, type LargeResult } from './held-results.js';
 import type { ResponseThrottle } from './throttle.js';
 
 const MiB = 1024 * 1024;
@@ -27,8 +29,8 @@ export const discarded: unique symbol = Symbol('discarded');
 /** A request's state in the window. */
 export interface WindowedCall {
   readonly call: Call;
-  /** The request is a command whose result may be large. */
-  readonly mayBeLarge: boolean;
+  /** The number of the request's results that may be large. */
+  readonly largeResults: number;
   /** Milliseconds that the command waited for the window. */
   blockedMs: number;
 }
@@ -37,6 +39,8 @@ interface UnsentResult {
   reply: unknown;
   readonly bytes: number;
   readonly isRead: boolean;
+  /** A held result has already been accepted, so it is not discarded. */
+  readonly wasHeld: boolean;
   readonly deliver: (reply: unknown) => void;
 }
 
@@ -48,6 +52,8 @@ interface UnsentResult {
  * is the last resort for commands too. Their client retries, and gets the results that the session table still has.
  */
 export class ResultWindow<Request extends WindowedCall> {
+  /** These count as unsent. */
+  readonly held: HeldResults;
   readonly #clock: Clock;
   readonly #throttle: ResponseThrottle;
   readonly #start: (request: Request) => void;
@@ -61,6 +67,7 @@ export class ResultWindow<Request extends WindowedCall> {
   #isStarting = false;
 
   constructor(clock: Clock, throttle: ResponseThrottle, start: (request: Request) => void) {
+    this.held = new HeldResults(clock);
     this.#clock = clock;
     this.#throttle = throttle;
     this.#start = start;
@@ -68,16 +75,33 @@ export class ResultWindow<Request extends WindowedCall> {
 
   /** Starts a command now or later. Call {@link finish} once it has an outcome. */
   admit(command: Request): void {
-    if (this.#blocked.size === 0 && this.#isOpen) this.#run(command);
+    if (this.#blocked.size === 0 && this.#fits(command)) this.#run(command);
     else this.#blocked.set(command, this.#clock.now());
   }
 
-  /** `bytes` is the size of the command's result, or undefined if it failed. Call this after {@link send}. */
+  /** `bytes` is the size of the command's results, or undefined if it failed. Call this after {@link send}. */
   finish(command: Request, bytes: number | undefined): void {
-    if (!command.mayBeLarge) return;
-    this.#running--;
+    const count = command.largeResults;
+    if (count === 0) return;
+    this.#running -= count;
     if (bytes !== undefined)
-      this.#expectedBytes = Math.max(minExpectedBytes, bytes, Math.floor(this.#expectedBytes * decay));
+      this.#expectedBytes = Math.floor(Math.max(minExpectedBytes, bytes / count, this.#expectedBytes * decay ** count));
+    this.#startBlocked();
+  }
+
+  /**
+   * Holds all large results of a batch, or none if too many are unsent. Retries then depend on the session table. The
+   * limit does not apply without backpressure, where single commands have none either.
+   */
+  hold({ call }: Request, batch: OrderedPosition, results: readonly LargeResult[], timeoutMs: number): void {
+    const isFull = call.whenRoom !== undefined && this.#unsentBytes + this.held.bytes >= maxBytes;
+    if (!isFull) this.held.add(batch, results, timeoutMs);
+  }
+
+  /** Call this for each command that arrives, so that results which the client will never fetch do not block it. */
+  prune(command: OrderedPosition | undefined): void {
+    if (this.held.bytes === 0) return;
+    this.held.prune(command);
     this.#startBlocked();
   }
 
@@ -94,7 +118,7 @@ export class ResultWindow<Request extends WindowedCall> {
       result.deliver(result.reply);
       this.#startBlocked();
     });
-    if (!this.#unsent.has(request)) return;
+    if (!this.#unsent.has(request) || result.wasHeld) return;
     if (this.#unsentBytes > (result.isRead ? maxReadBytes : maxBytes)) this.#discard(request, result);
   }
 
@@ -106,12 +130,14 @@ export class ResultWindow<Request extends WindowedCall> {
     if (this.#blocked.size > 0) queueMicrotask(() => this.#startBlocked());
   }
 
-  get #isOpen(): boolean {
-    return this.#unsentBytes + this.#running * this.#expectedBytes < windowBytes;
+  /** A batch starts when its last command could, or else when nothing is running. */
+  #fits({ largeResults }: Request): boolean {
+    const ahead = this.#running === 0 ? 0 : this.#running + Math.max(0, largeResults - 1);
+    return this.#unsentBytes + this.held.bytes + ahead * this.#expectedBytes < windowBytes;
   }
 
   #run(command: Request): void {
-    if (command.mayBeLarge) this.#running++;
+    this.#running += command.largeResults;
     this.#start(command);
   }
 
@@ -120,7 +146,7 @@ export class ResultWindow<Request extends WindowedCall> {
     if (this.#isStarting || this.#blocked.size === 0) return;
     this.#isStarting = true;
     for (const [command, since] of this.#blocked) {
-      if (!this.#isOpen) break;
+      if (!this.#fits(command)) break;
       this.#blocked.delete(command);
       command.blockedMs = this.#clock.now() - since;
       this.#run(command);

@@ -15,11 +15,19 @@ import { headerBytes, type RequestHeader, writeHeader } from './request.js';
 
 /** The tag of `batch` in Request and Response. It takes two bytes. */
 export const batchTag = 0x10a;
+/** The tag of `propose_batch` in Request. It takes two bytes too. */
+export const proposeBatchTag = 0x152;
 const elementTag = 0x0a;
 const firstIndexTag = 0x10;
 
 /** The most commands in one batch, which is also the most that a session may have unacknowledged. */
 export const maxBatchCommands = 1024;
+
+/** The most commands in a `propose_batch`. The server may have to hold a large result for each. */
+export const maxProposeBatchCommands = 64;
+
+/** The largest result that the response to a `propose_batch` contains. The server holds larger ones. */
+export const maxBatchedResultBytes = 1024;
 
 /** The limit on the sum of {@link batchElementBytes} over one batch. A larger command is sent on its own. */
 export const maxBatchBytes: number = 4 * 1024 * 1024;
@@ -36,8 +44,12 @@ export function startBatchElement(out: Uint8Array, at: number, bytes: number): n
 }
 
 /** Encodes a batch of commands that are already serialized. */
-export function encodeBatch(header: RequestHeader, commands: readonly Uint8Array[]): Uint8Array {
-  const out = encodeElements(headerBytes(header), commands);
+export function encodeBatch(
+  header: RequestHeader,
+  commands: readonly Uint8Array[],
+  tag: number = batchTag,
+): Uint8Array {
+  const out = encodeElements(headerBytes(header), commands, tag);
   writeHeader(out, header);
   return out;
 }
@@ -55,7 +67,7 @@ export function countBatch(body: Uint8Array): number {
 }
 
 /** Returns the commands of a BatchRequest as views. Throws {@link DecodeError} and {@link InvalidArgumentError}. */
-export function parseBatch(body: Uint8Array): Uint8Array[] {
+export function parseBatch(body: Uint8Array, maxCommands: number = maxBatchCommands): Uint8Array[] {
   if (body.length > maxBatchBytes) {
     throw new InvalidArgumentError(`the batch is too large: ${body.length} bytes (the limit is ${maxBatchBytes})`);
   }
@@ -66,8 +78,8 @@ export function parseBatch(body: Uint8Array): Uint8Array[] {
     const tag = reader.varint();
     if (tag !== elementTag) {
       reader.skip(tag % 8);
-    } else if (commands.length === maxBatchCommands) {
-      throw new InvalidArgumentError(`too many commands in the batch (the limit is ${maxBatchCommands})`);
+    } else if (commands.length === maxCommands) {
+      throw new InvalidArgumentError(`too many commands in the batch (the limit is ${maxCommands})`);
     } else {
       const start = reader.span();
       commands.push(new Uint8Array(buffer, byteOffset + start, reader.position - start));
@@ -84,9 +96,9 @@ export function parseBatch(body: Uint8Array): Uint8Array[] {
 export type BatchResponse = readonly Uint8Array[] | number;
 
 export function encodeBatchResponse(response: BatchResponse): Uint8Array {
-  if (typeof response !== 'number') return encodeElements(0, response);
+  if (typeof response !== 'number') return encodeElements(0, response, batchTag);
   const bodyBytes = varintFieldBytes(response);
-  const out = startBatchField(0, bodyBytes);
+  const out = startBatchField(0, bodyBytes, batchTag);
   writeVarintField(out, out.length - bodyBytes, firstIndexTag, response);
   return out;
 }
@@ -113,17 +125,17 @@ export function decodeBatchResponse(bytes: Uint8Array, count: number): BatchResp
   return firstIndex === 0 ? responses : firstIndex;
 }
 
-/** Allocates a message with `before` bytes for the caller to fill, followed by a `batch` field of `bodyBytes`. */
-function startBatchField(before: number, bodyBytes: number): Uint8Array {
-  const out = allocatePooled(before + varintBytes(batchTag) + varintBytes(bodyBytes) + bodyBytes);
-  writeVarint(out, writeVarint(out, before, batchTag), bodyBytes);
+/** Allocates a message with `before` bytes for the caller to fill, followed by a field of `bodyBytes`. */
+function startBatchField(before: number, bodyBytes: number, tag: number): Uint8Array {
+  const out = allocatePooled(before + varintBytes(tag) + varintBytes(bodyBytes) + bodyBytes);
+  writeVarint(out, writeVarint(out, before, tag), bodyBytes);
   return out;
 }
 
-function encodeElements(before: number, elements: readonly Uint8Array[]): Uint8Array {
+function encodeElements(before: number, elements: readonly Uint8Array[], tag: number): Uint8Array {
   let bodyBytes = 0;
   for (const element of elements) bodyBytes += batchElementBytes(element.length);
-  const out = startBatchField(before, bodyBytes);
+  const out = startBatchField(before, bodyBytes, tag);
   let at = out.length - bodyBytes;
   for (const element of elements) {
     at = startBatchElement(out, at, element.length);

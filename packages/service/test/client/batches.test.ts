@@ -283,3 +283,27 @@ describe('a batch', () => {
     expect(servers.asked.flatMap(namesOf).length).toBe(1 + 15 * 64);
   });
 });
+
+describe('a result that the server holds', () => {
+  const holds: Script = (asked) => asked.answer({ batch: { responses: namesOf(asked).map(() => new Uint8Array(0)) } });
+
+  it('is not produced again in a new session', async () => {
+    const { clock, on, sent, proposeAll } = await batching();
+    on('a', holds, (asked) => asked.error(new SessionExpiredError(1)));
+    const outcomes = proposeAll('pq');
+    await clock.advance(0);
+    expect(sent()).toEqual(['a 3 pq', 'a 3 p', 'a 4 q']);
+    expect(outcomes.map(({ code }) => code)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
+  });
+
+  it('is fetched after a late response', async () => {
+    const { clock, servers, on, proposeAll } = await batching({ peers: ['a'] });
+    on('a', silent);
+    const outcomes = proposeAll('pq');
+    await clock.advance(3000);
+    on('a', applies());
+    holds(servers.calls.find(({ request }) => request.batch)!);
+    await clock.advance(0);
+    expect(outcomes.map(({ code }) => code)).toEqual(['done', 'done']);
+  });
+});

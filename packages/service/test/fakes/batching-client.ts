@@ -37,8 +37,8 @@ export interface CommandOptions extends CallOptions {
 }
 
 /**
- * A client of `nodeService` whose commands share requests. The client from `connect` sends each command on its own,
- * because it cannot know the size of a result.
+ * A client of `nodeService` whose commands share `batch` requests from the start. The client from `connect` uses
+ * `propose_batch`, and only after it has seen small results.
  */
 export class BatchingClient extends ClusterClient {
   readonly #dispatcher: Dispatcher<TextAnswer>;

@@ -53,7 +53,7 @@ export class FakeServers implements Connector {
 
   connect(address: Address): FakeChannel {
     const channel = new FakeChannel(address, this.#clock, this.#encodeError, (asked) => {
-      const { batch } = asked.request;
+      const batch = asked.request.batch ?? asked.request.proposeBatch;
       if (batch && !this.batching.has(address)) return asked.fail('RAFT_CHANNEL_REFUSED', 'maybe');
       if (batch?.requests?.length === 0) return asked.error(new InvalidArgumentError('the batch has no commands'));
       this.asked.push(asked);

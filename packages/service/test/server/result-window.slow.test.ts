@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { nodeService } from '../../src/index.js';
 import { ServiceContext } from '../../src/server/context.js';
-import { encodeBatch } from '../../src/wire/batch.js';
+import { encodeBatch, proposeBatchTag } from '../../src/wire/batch.js';
 import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
 
 const MiB = 1024 * 1024;
@@ -142,6 +142,48 @@ it('counts the results of batches, but only those that fit in the response', asy
   }
   // Each response has 4 MiB of results.
   expect(node.proposed).toHaveLength(20);
+});
+
+/** A `propose_batch` of `count` commands. */
+const proposeBatch = (sequence: number, count: number, firstUnacknowledged = 1): Uint8Array =>
+  encodeBatch(
+    { timeoutMs: 5000, session: { id: 1, sequence, firstUnacknowledged } },
+    times(count, proposal('c')),
+    proposeBatchTag,
+  );
+
+it('counts each command of a propose_batch', async () => {
+  const { node, send, mislead } = setUp(large);
+  await mislead();
+  for (let sequence = 1; sequence < 1000; sequence += 50) send(proposeBatch(sequence, 50));
+  expect(node.proposed).toHaveLength(100 + 100);
+});
+
+it('holds the large results of a propose_batch for retries, and delays later commands until then', async () => {
+  const { node, send, receiveAll } = setUp(large);
+  const batch = send(proposeBatch(1, 10));
+  await receiveAll();
+  expect(batch.response?.batch?.responses?.map(({ length }) => length)).toEqual(times(10, 0));
+  send(proposeBatch(11, 2));
+  expect(node.proposed).toHaveLength(10);
+  const retries = Array.from({ length: 10 }, (_, at) =>
+    send(kvV1.Request.encode({ propose: { command: small }, session: { id: 1, sequence: 1 + at } }).finish()),
+  );
+  await receiveAll();
+  expect(retries.map(outcomeOf)).toEqual(times(10, MiB));
+  expect(node.proposed).toHaveLength(12);
+});
+
+it.each([
+  ['acknowledged', 11, 0],
+  ['expired', 1, 5000],
+])('drops held results that are %s', async (_, firstUnacknowledged, waitMs) => {
+  const { clock, node, send, receiveAll } = setUp(large);
+  send(proposeBatch(1, 10));
+  await receiveAll();
+  await clock.advance(waitMs);
+  send(proposeBatch(11, 2, firstUnacknowledged));
+  expect(node.proposed).toHaveLength(12);
 });
 
 it('keeps 4 MiB of query results, and repeats the other queries locally when the client reads', async () => {

@@ -9,6 +9,7 @@ import type { MissingCluster } from '../missing-cluster.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
+import { resultHeld } from '../responses.js';
 import {
   decideRetry,
   isChannelTimeout,
@@ -93,10 +94,17 @@ export class RetryStage {
 
   /** `sent` is undefined for a late response. */
   #handle(call: ClientCall, outcome: Outcome, sent: Readonly<SentAttempt> | undefined): void {
-    if (isError(outcome)) this.#failed(call, outcome, sent);
+    if (outcome === resultHeld) this.#fetchResult(call);
+    else if (isError(outcome)) this.#failed(call, outcome, sent);
     else if (outcome === batchUnsupported) this.#split(call, singleParts(call.size));
     else if (isBatchAnswer(outcome) && outcome.answers.some(isError)) this.#split(call, partsByOutcome(outcome), sent);
     else this.#links.respond(call, outcome);
+  }
+
+  /** This is an ordinary retry, so if the connection has broken, any leader responds from its session table. */
+  #fetchResult(call: ClientCall): void {
+    stateOf(call).isUncertain = true;
+    this.#attempt(call);
   }
 
   #attempt(call: ClientCall): void {
@@ -132,7 +140,7 @@ export class RetryStage {
         const own = isError(answer) ? answer : sliceAnswer(answer as BatchAnswer, from, from + part.size);
         this.#answeredLate(part, { answer: own, sentIn }, attempt);
       }
-    } else if (answers.every(isError)) {
+    } else if (answers.every(isError) && (call.size === 1 || !answers.includes(resultHeld))) {
       const { error } = answers[0]!;
       if (this.#isServerTimeout(error, attempt)) state.serverTimeout = error;
     } else if (sentIn === call.history.sentIn) {
