@@ -133,7 +133,8 @@ describe('renewals', () => {
       await Promise.all(Array.from({ length: 100 }, () => client.lease({ ttlMs: 8192 })));
       await clock.advance(1);
     }
-    expect(clock.timers).toBe(1);
+    // The other timer watches for a silent server, and runs out shortly after the last call.
+    expect(clock.timers).toBe(2);
     await clock.advance(2048);
     expect(renewals().map(({ request }) => request.renewLeases?.ids?.length)).toEqual(Array(10).fill(500));
     client.close();
@@ -143,6 +144,7 @@ describe('renewals', () => {
   it('leave no timer after the last lease is revoked', async () => {
     const { client, clock } = granting();
     await (await client.lease()).revoke();
+    await clock.advance(200);
     expect(clock.timers).toBe(0);
   });
 

@@ -97,6 +97,8 @@ export interface LateAnswer {
 /** One attempt at a call. The retry stage sets its limits. */
 export interface Attempt {
   readonly call: ClientCall;
+  /** Set if a certain server holds the result. The client may have switched servers since that one responded. */
+  readonly address?: string | undefined;
   /** How long to wait for a response, and the time that the call has left. */
   readonly timeoutMs: number;
   readonly leftMs: number;

@@ -1,6 +1,6 @@
 import type { ErrorResponse } from '../wire/response.js';
 import { type Answer, type BatchAnswer, isError } from './request.js';
-import { resultHeld } from './responses.js';
+import { isHeld } from './responses.js';
 
 /** Consecutive commands of a batch that continue as one call. */
 export interface Part {
@@ -30,7 +30,7 @@ export function partsByOutcome(response: BatchAnswer): Part[] {
 }
 
 function isSameOutcome(a: Answer, b: Answer): boolean {
-  if (a === resultHeld) return false;
+  if (isHeld(a) || isHeld(b)) return false;
   return isError(a) ? isError(b) && isSameError(a, b) : !isError(b);
 }
 

@@ -5,11 +5,15 @@ import type { ErrorResponse } from '../wire/response.js';
 import type { Answer, BatchAnswer, BatchRequest, PreparedRequest, Protocol } from './request.js';
 
 /** The outcome of a command in a batch that was applied, and whose large result the server holds for a retry. */
-export const resultHeld: ErrorResponse = {
-  type: 'error',
-  error: new RaftError('RAFT_OVERLOADED', 'the result was too large for its batch', { maybeDone: true }),
-  maybeDone: true,
-};
+interface HeldResponse extends ErrorResponse {
+  readonly heldAt: string;
+}
+
+const resultHeld = new RaftError('RAFT_OVERLOADED', 'the result was too large for its batch', { maybeDone: true });
+
+export function isHeld(response: object): response is HeldResponse {
+  return 'heldAt' in response;
+}
 
 /** Returns an {@link ErrorResponse} both for the server's own error and for a response that cannot be decoded. */
 export function decodeServerResponse(
@@ -19,7 +23,7 @@ export function decodeServerResponse(
   request: PreparedRequest,
 ): Answer {
   try {
-    if (isSeveral(request)) return decodeBatch(protocol, bytes, request);
+    if (isSeveral(request)) return decodeBatch(protocol, bytes, address, request);
     return expectType(protocol.decode(bytes), request.type);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
@@ -31,20 +35,27 @@ export function decodeServerResponse(
   }
 }
 
-function decodeBatch(protocol: Protocol<Answer>, bytes: Uint8Array, batch: BatchRequest): Answer | BatchAnswer {
+function decodeBatch(
+  protocol: Protocol<Answer>,
+  bytes: Uint8Array,
+  address: string,
+  batch: BatchRequest,
+): Answer | BatchAnswer {
   const outcomes = decodeBatchResponse(bytes, batch.size);
   if (outcomes === undefined) return expectType(protocol.decode(bytes), 'batch');
   const answers: Answer[] = [];
   for (let at = 0; at < batch.size; at++) {
     const answer =
-      typeof outcomes === 'number' ? expandCompact(protocol, outcomes + at) : decodeElement(protocol, outcomes[at]!);
+      typeof outcomes === 'number'
+        ? expandCompact(protocol, outcomes + at)
+        : decodeElement(protocol, outcomes[at]!, address);
     answers.push(expectType(answer, batch.typeAt(at)));
   }
   return { type: 'batch', answers };
 }
 
-function decodeElement(protocol: Protocol<Answer>, bytes: Uint8Array): Answer {
-  return bytes.length === 0 ? resultHeld : protocol.decode(bytes);
+function decodeElement(protocol: Protocol<Answer>, bytes: Uint8Array, heldAt: string): Answer | HeldResponse {
+  return bytes.length === 0 ? { type: 'error', error: resultHeld, maybeDone: true, heldAt } : protocol.decode(bytes);
 }
 
 function expectType(response: Answer, type: string): Answer {

@@ -296,11 +296,15 @@ describe('a result that the server holds', () => {
     expect(outcomes.map(({ code }) => code)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
   });
 
-  it('is fetched after a late response', async () => {
-    const { clock, servers, on, proposeAll } = await batching({ peers: ['a'] });
-    on('a', silent);
+  it('is fetched from the server that sent a late response', async () => {
+    const { clock, servers, on, proposeAll } = await batching();
+    for (const address of 'abc') {
+      servers.batching.add(address);
+      on(address, silent);
+    }
     const outcomes = proposeAll('pq');
     await clock.advance(3000);
+    expect(servers.calls.at(-1)!.address).not.toBe('a');
     on('a', applies());
     holds(servers.calls.find(({ request }) => request.batch)!);
     await clock.advance(0);

@@ -85,7 +85,7 @@ export class ConnectionStage {
   send(attempt: Attempt): void {
     assert(attempt.timeoutMs > 0 && attempt.timeoutMs <= attempt.leftMs, 'an attempt ends by the deadline of its call');
     const { target, token } = this.#parts.servers;
-    const sent: SentAttempt = { attempt, address: target, wasOldest: false, token };
+    const sent: SentAttempt = { attempt, address: attempt.address ?? target, wasOldest: false, token };
     let response: Promise<Uint8Array> | undefined;
     try {
       response = this.#start(sent);
@@ -95,7 +95,7 @@ export class ConnectionStage {
     }
     if (response === undefined) return this.#respond(sent, batchUnsupported);
     if (attempt.call.session.slot !== undefined) this.#stranded.add(sent);
-    this.#silence.add(target, sent, attempt.call.request.isLongPoll === true);
+    this.#silence.add(sent.address, sent, attempt.call.request.isLongPoll === true);
     response.then(
       (bytes) => {
         this.#ended(sent, true);

@@ -9,7 +9,7 @@ import type { MissingCluster } from '../missing-cluster.js';
 import type { ResolvedClientOptions } from '../options.js';
 import { type Part, partsByOutcome, singleParts, sliceAnswer } from '../parts.js';
 import { type Answer, type BatchAnswer, isBatchAnswer, isError } from '../request.js';
-import { resultHeld } from '../responses.js';
+import { isHeld } from '../responses.js';
 import {
   decideRetry,
   isChannelTimeout,
@@ -94,7 +94,7 @@ export class RetryStage {
 
   /** `sent` is undefined for a late response. */
   #handle(call: ClientCall, outcome: Outcome, sent: Readonly<SentAttempt> | undefined): void {
-    if (outcome === resultHeld) this.#fetchResult(call);
+    if (isHeld(outcome)) this.#fetchResult(call, outcome.heldAt);
     else if (isError(outcome)) this.#failed(call, outcome, sent);
     else if (outcome === batchUnsupported) this.#split(call, singleParts(call.size));
     else if (isBatchAnswer(outcome) && outcome.answers.some(isError)) this.#split(call, partsByOutcome(outcome), sent);
@@ -102,12 +102,12 @@ export class RetryStage {
   }
 
   /** This is an ordinary retry, so if the connection has broken, any leader responds from its session table. */
-  #fetchResult(call: ClientCall): void {
+  #fetchResult(call: ClientCall, address: string): void {
     stateOf(call).isUncertain = true;
-    this.#attempt(call);
+    this.#attempt(call, address);
   }
 
-  #attempt(call: ClientCall): void {
+  #attempt(call: ClientCall, address?: string): void {
     const state = stateOf(call);
     if (state.late !== undefined) return this.#useLateAnswer(call, state.late.answer);
     const leftMs = call.deadline - this.#lifetime.clock.now();
@@ -121,6 +121,7 @@ export class RetryStage {
     const timeoutMs = attemptMs(call, leftMs);
     const attempt: Attempt = {
       call,
+      address,
       timeoutMs,
       leftMs,
       serverTimeoutMs: acceptsLate ? Math.max(leftMs, state.reservedMs) : timeoutMs,
@@ -140,7 +141,7 @@ export class RetryStage {
         const own = isError(answer) ? answer : sliceAnswer(answer as BatchAnswer, from, from + part.size);
         this.#answeredLate(part, { answer: own, sentIn }, attempt);
       }
-    } else if (answers.every(isError) && (call.size === 1 || !answers.includes(resultHeld))) {
+    } else if (answers.every(isError) && (call.size === 1 || !answers.some(isHeld))) {
       const { error } = answers[0]!;
       if (this.#isServerTimeout(error, attempt)) state.serverTimeout = error;
     } else if (sentIn === call.history.sentIn) {
