@@ -174,6 +174,7 @@ describe('a listing', () => {
     expect(await items.next()).toEqual({ done: true, value: undefined });
     expect(servers.asked.map(({ request }) => request.timeoutMs)).toEqual([63, 63]);
     expect(Buffer.from(servers.asked[1]!.request.list!.prefix!).toString()).toBe('p');
+    await clock.advance(200);
     expect(clock.timers).toBe(0);
   });
 

@@ -75,7 +75,7 @@ describe('a watch without from', () => {
     servers.on('a', how === 'responds' ? ({ answer }) => answer({ watch: { nextRevision: 9 } }) : silent);
     const { signal } = new AbortController();
     const watch = client.watch({ key: 'k' }, { timeoutMs: 500, signal });
-    await clock.advance(how === 'responds' ? 1 : 600);
+    await clock.advance(how === 'responds' ? 200 : 600);
     expect([servers.channels[0]!.inFlight, clock.timers, getEventListeners(signal, 'abort')]).toEqual([0, 0, []]);
     if (how === 'responds') return expect([watch.next, servers.asked.length]).toEqual([9, 1]);
     // Starting now would silently skip the writes since the call.

@@ -136,12 +136,13 @@ export class RetryStage {
     const { answer, sentIn } = late;
     const answers = isBatchAnswer(answer) ? answer.answers : [answer];
     const state = stateOf(call);
+    const isFetching = state.attempt?.address !== undefined;
     if (state.parts !== undefined) {
       for (const { from, part } of state.parts) {
         const own = isError(answer) ? answer : sliceAnswer(answer as BatchAnswer, from, from + part.size);
         this.#answeredLate(part, { answer: own, sentIn }, attempt);
       }
-    } else if (answers.every(isError) && (call.size === 1 || !answers.some(isHeld))) {
+    } else if (answers.every(isError) && (isFetching || !answers.some(isHeld))) {
       const { error } = answers[0]!;
       if (this.#isServerTimeout(error, attempt)) state.serverTimeout = error;
     } else if (sentIn === call.history.sentIn) {
