@@ -21,7 +21,7 @@ async function setUp(options: Partial<ClientOptions> = {}) {
     /** The number of commands in each request. */
     sizes: [] as number[],
     isOldServer: false,
-    breaksBefore: (_: kvV1.Request): boolean => false,
+    breaksBefore: (() => false) as (request: kvV1.Request) => boolean,
     /** Proposes one command per length, and checks that each was applied once and in order. */
     async burst(lengths: number[]): Promise<void> {
       world.sizes = [];
