@@ -158,6 +158,7 @@ const steps = fc.array(
     step('restore', 2),
     step('rehearse', 2),
     step('switch', 1),
+    step('deploy', 1, writes),
   ),
   { maxLength: 150, size: 'max' },
 );
@@ -216,6 +217,14 @@ async function compare(api: Api, codec: CodecName, sequence: Step[], seen: Map<s
       }
       case 'rehearse':
         return both(kind, (member) => member.rehearse());
+      case 'deploy': {
+        // The migration changes this row's index value, which the rehearsal cannot have seen.
+        const late: Operation = { kind: 'set', table: 'a', key, row: { n: 7, s: key, extra: '' } };
+        await both('rehearsal', (member) => member.rehearse());
+        for (const each of [operations, [late]]) await both('late write', (member) => member.run('command', key, each));
+        await both('switch', (member) => member.switch());
+        return compareStates();
+      }
       default:
         return both(kind, (member) => member.switch());
     }
@@ -235,9 +244,8 @@ describe.for(variants(Object.keys(codecs) as CodecName[]))(`compared with ${comm
       skip(previous === undefined, missing);
       const seen = new Map<string, number>();
       const property = fc.asyncProperty(steps, (sequence) => compare(api, codec, sequence, seen));
-      await fc.assert(property, { seed, numRuns: isLong ? 25 : 4, endOnFailure: !isLong });
-      if (isLong)
-        expect([...seen.keys()]).toEqual(expect.arrayContaining(['restore', 'rehearse', 'switch', 'command fails']));
+      await fc.assert(property, { seed, numRuns: isLong ? 25 : 4, endOnFailure: true });
+      if (isLong) expect([...seen.keys()]).toEqual(expect.arrayContaining(['restore', 'rehearse', 'switch', 'deploy']));
       // Equal errors alone would prove little.
       expect(seen.get('command')).toBeGreaterThan((seen.get('command fails') ?? 0) / 2);
     },
