@@ -141,7 +141,7 @@ it.each(projects)('the code in the docs type-checks, and its option lists are co
 });
 
 it('examples in doc comments use the package name of the install from Git', async () => {
-  const path = join(folder, 'guides/node_modules/raft-for-typescript/lib/core/functions/start-node.d.ts');
+  const path = join(folder, 'guides/node_modules/raft-for-typescript/lib/core/start-node.d.ts');
   expect(await readFile(path, 'utf8')).toContain("import { startNode } from 'raft-for-typescript/core';");
 });
 

@@ -1,7 +1,7 @@
 // The section comments group the API reference. See scripts/site/audiences.mjs.
 
 // For applications.
-export { defineStateMachine } from './functions/define-state-machine.js';
+export { defineStateMachine } from './definitions/single/define-state-machine.js';
 export type {
   ArgumentsOf,
   FunctionCall,
@@ -11,9 +11,9 @@ export type {
   StateMachineDefinition,
   StateMachineFactory,
   ResultOf,
-} from './functions/types.js';
-export type { Alarm, CommandContext, ObjectCommandContext, VersionOptions } from './functions/versions/types.js';
-export { defineObjects } from './functions/keyed/define-objects.js';
+} from './definitions/types.js';
+export type { Alarm, CommandContext, ObjectCommandContext, VersionOptions } from './definitions/versions/types.js';
+export { defineObjects } from './definitions/objects/define-objects.js';
 export type {
   KeyedFunctions,
   ObjectCommands,
@@ -21,9 +21,9 @@ export type {
   ObjectKeysPage,
   ObjectQueries,
   ObjectsDefinition,
-} from './functions/keyed/types.js';
-export { defineTables } from './functions/tables/define-tables.js';
-export { table } from './functions/tables/table.js';
+} from './definitions/objects/types.js';
+export { defineTables } from './definitions/tables/define-tables.js';
+export { table } from './definitions/tables/table.js';
 export type {
   Database,
   IndexValue,
@@ -36,10 +36,10 @@ export type {
   TablesDefinition,
   TablesState,
   TableWriter,
-} from './functions/tables/types.js';
+} from './definitions/tables/types.js';
 export { structuredCodec } from './serializer/structured-codec.js';
-export { startNode } from './functions/start-node.js';
-export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './functions/start-node.js';
+export { startNode } from './start-node.js';
+export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './start-node.js';
 export { createNode } from './node/start/create-node.js';
 export type {
   AutopilotStatus,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../../src/clock.js';
-import { chainBefore } from '../../src/functions/versions/chain.js';
-import { VersionedState } from '../../src/functions/versions/state.js';
+import { chainBefore } from '../../src/definitions/versions/chain.js';
+import { VersionedState } from '../../src/definitions/versions/state.js';
 import { table } from '../../src/index.js';
 import { keysOf, script, scripted } from './support.js';
 import type { Db, Row } from './support.js';

@@ -1,0 +1,122 @@
+import { InvalidArgumentError } from '../errors.js';
+import { joined } from '../node/snapshots/format/chunks.js';
+import type { Codec } from '../state-machine.js';
+import { describeThrown } from '../util/thrown.js';
+import { deepCopy } from '../serializer/deep-copy.js';
+import { findDifference } from '../serializer/difference.js';
+import { copyJson, decodeJson, encodeJson, jsonOf } from '../serializer/json.js';
+import type { Meter, Originals } from '../serializer/marks.js';
+import { encodeInSlices } from '../serializer/slices.js';
+import type { Slices } from '../serializer/slices.js';
+import { runReadOnly } from '../serializer/read-only.js';
+import type { QueryOutcome } from '../serializer/read-only.js';
+import { structuredCodec } from '../serializer/structured-codec.js';
+
+/** How a state machine from plain functions encodes and copies values. `what` names the value in errors. */
+export interface Format {
+  encode(value: unknown, what: string): Uint8Array;
+  encodeInitial(initial: unknown): Uint8Array;
+  /** Throws unless decoding the result gives a state that behaves like this one. A custom codec ignores `meter`. */
+  encodeState(state: unknown, what?: string, meter?: Meter): Uint8Array;
+  /** The texts that `encode` and `encodeState` encode. Absent with a custom codec. */
+  readonly text?: (value: unknown, what: string) => string;
+  readonly stateText?: (state: unknown, what: string, meter?: Meter) => string;
+  /** Like `encodeState`. Absent with a custom codec. */
+  sliceState?(state: unknown): Slices<Uint8Array[]>;
+  /** Returns bytes that are equal for equal states. Absent if `encodeState` already does. */
+  canonical?(state: unknown): Uint8Array;
+  decode(bytes: Uint8Array): unknown;
+  copy(value: unknown, what: string, originals?: Originals): unknown;
+  runQuery<State>(state: State, query: (state: State) => unknown): QueryOutcome;
+}
+
+export function formatOf(codec: Codec<unknown> | undefined): Format {
+  return codec === undefined || codec === structuredCodec() ? jsonFormat(codec !== undefined) : codecFormat(codec);
+}
+
+function jsonFormat(structured: boolean): Format {
+  const callExtent = structured ? 'initial' : 'call';
+  return {
+    encode: (value, what) => encodeJson(value, what, callExtent, structured),
+    encodeInitial: (initial) => encodeJson(initial, 'initial', 'initial', structured),
+    encodeState: (state, what = 'state', meter) => encodeJson(state, what, 'state', structured, meter),
+    text: (value, what) => jsonOf(value, what, callExtent, structured),
+    stateText: (state, what, meter) => jsonOf(state, what, 'state', structured, meter),
+    sliceState: (state) => encodeInSlices(state, structured),
+    decode: decodeJson,
+    copy: (value, what, originals) => copyJson(value, what, callExtent, structured, originals),
+    runQuery: runReadOnly,
+  };
+}
+
+function codecFormat(codec: Codec<unknown>): Format {
+  if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function')
+    throw new InvalidArgumentError('codec must have encode and decode functions; omit it to use JSON');
+  const encode = (value: unknown, what: string): Uint8Array => {
+    const bytes = codec.encode(value);
+    // A codec may reuse its buffer.
+    if (ArrayBuffer.isView(bytes)) return new Uint8Array(bytes);
+    throw new InvalidArgumentError(`codec.encode must return a Uint8Array for ${what}, not ${typeof bytes}`);
+  };
+  // A codec may return views of its input, through which a command would change the log or the initial state.
+  const decode = (bytes: Uint8Array): unknown => codec.decode(new Uint8Array(bytes));
+  return {
+    encode,
+    encodeInitial: (initial) => encode(initial, 'initial'),
+    // The only way to learn what an arbitrary codec loses is to decode its output and compare.
+    encodeState(state, what = 'state') {
+      const bytes = encode(state, what);
+      let restored: unknown;
+      try {
+        restored = decode(bytes);
+      } catch (error) {
+        throw new InvalidArgumentError(`the codec cannot decode the state that it encoded: ${describeThrown(error)}`);
+      }
+      const difference = findDifference(state, restored, what);
+      if (difference === undefined) return bytes;
+      throw new InvalidArgumentError(`${difference}: store only values that the codec preserves`);
+    },
+    // A codec may encode equal states differently. For example, `v8.serialize` reveals how V8 stores a string or an
+    // array, which changes with a restore. So its bytes are used only for what the built-in encoding cannot hold.
+    canonical(state) {
+      try {
+        return encodeJson(state, 'state', 'state', true);
+      } catch (error) {
+        if (!(error instanceof InvalidArgumentError)) throw error;
+        return encode(state, 'state');
+      }
+    },
+    decode,
+    copy: (value, what) => (value === undefined ? value : decode(encode(value, what))),
+    // The state may contain instances with private fields, which can be neither proxied nor copied.
+    runQuery: (state, query) => ({ result: query(state) }),
+  };
+}
+
+/** Throws if the state cannot be stored. */
+export function* copyInSlices(format: Format, state: unknown): Slices<unknown> {
+  return format.decode(format.sliceState ? joined(yield* format.sliceState(state)) : format.encodeState(state));
+}
+
+export const copyState = (format: Format, state: unknown): unknown => format.decode(format.encodeState(state));
+
+/** Also copies a state that cannot be stored, such as one with a `Date`, so that a migration can repair it. */
+export function copyAnyState(format: Format, state: unknown): unknown {
+  try {
+    return copyState(format, state);
+  } catch {
+    // Snapshots report the error.
+    return copyLoosely(state);
+  }
+}
+
+const looseCopies = new WeakSet<object>();
+
+/** The copy lacks the private fields of class instances. */
+export function copyLoosely(state: unknown): unknown {
+  const copy = deepCopy(state, new Map());
+  looseCopies.add(Object(copy));
+  return copy;
+}
+
+export const isLooseCopy = (state: unknown): boolean => looseCopies.has(state as object);

@@ -1,0 +1,67 @@
+import { checkObject } from '../../util/check-arguments.js';
+import { checkDefinition, checkReservedNames } from '../definition.js';
+import { factoryOf } from '../factory.js';
+import { formatOf } from '../format.js';
+import type { AnyDefinition } from '../model.js';
+import type { StateFunctions, StateMachineFactory } from '../types.js';
+import { withAlarm } from '../alarms/command.js';
+import type { ObjectCommandContext, DefinitionField, Versioned } from '../versions/types.js';
+import { invalidKey, openObjectStore, scopeOfCall } from './store.js';
+import type { ObjectCommands, ObjectQueries, ObjectsDefinition } from './types.js';
+
+/**
+ * Like {@link defineStateMachine}, but with one state per key. A call has the form `[name, key, ...arguments]`, and its
+ * function receives that key's object. The first command that succeeds on a key creates the object from `initial`.
+ * The command `['$delete', key]` and the query `['$keys', options]` are built in.
+ *
+ * Snapshots stream one object at a time, and a write reruns only the subscriptions of its key.
+ *
+ * @example
+ * ```ts
+ * import { defineObjects } from '@raft/core';
+ * import { joinCluster } from '@raft/embedded';
+ *
+ * const carts = defineObjects({
+ *   initial: { items: [] as string[] },
+ *   commands: { add: (cart, item: string) => cart.items.push(item) },
+ *   queries: { items: (cart) => cart.items },
+ * });
+ *
+ * const cluster = await joinCluster({ directory: 'data', stateMachine: carts });
+ * await cluster.app.propose(['add', 'cart-7', 'tea']);
+ * console.log(await cluster.app.read(['items', 'cart-7']));
+ * ```
+ */
+export function defineObjects<
+  State,
+  Commands extends StateFunctions<State>,
+  Queries extends StateFunctions<State>,
+  Version extends number | undefined = undefined,
+  Previous = unknown,
+  Fields extends DefinitionField = DefinitionField,
+>(
+  definition: ObjectsDefinition<State, Commands, Queries> &
+    Versioned<State, ObjectCommands<Commands>, ObjectQueries<Queries>, ObjectCommandContext, Version, Previous, Fields>,
+): StateMachineFactory<State, ObjectCommands<Commands>, ObjectQueries<Queries>>;
+export function defineObjects(definition: AnyDefinition): () => unknown {
+  checkObject('definition', definition);
+  const format = formatOf(definition.codec);
+  const initial = format.encodeInitial(definition.initial);
+  checkDefinition(definition);
+  checkReservedNames(definition);
+  return factoryOf(() => ({
+    definition,
+    format,
+    initial,
+    isKeyed: true,
+    commands: { ...withAlarm(definition, format), $delete: builtIn },
+    queries: { ...definition.queries, $keys: builtIn },
+    checkArguments(name, [key]) {
+      if (name !== '$keys' && typeof key !== 'string') throw invalidKey(name, key);
+    },
+    scopeOf: scopeOfCall,
+    open: openObjectStore,
+  }));
+}
+
+function builtIn(): void {}

@@ -1,0 +1,49 @@
+import { checkObject } from '../../util/check-arguments.js';
+import { checkDefinition } from '../definition.js';
+import { factoryOf } from '../factory.js';
+import { formatOf } from '../format.js';
+import type { AnyDefinition } from '../model.js';
+import { openSingleStore } from './store.js';
+import type { StateFunctions, StateMachineDefinition, StateMachineFactory } from '../types.js';
+import { withAlarm } from '../alarms/command.js';
+import type { CommandContext, DefinitionField, Versioned } from '../versions/types.js';
+
+/**
+ * Defines a state machine from plain functions. By default, commands, results and snapshots are encoded as JSON.
+ * Returns a factory, because a node needs a new instance each time it starts.
+ *
+ * With a `version`, the definition can be replaced by a later one, read the time, and have an alarm.
+ *
+ * Commands wait while a snapshot encodes the whole state, so use {@link defineObjects} if the state is large.
+ * Throws {@link InvalidArgumentError} if the definition is invalid, or its initial state cannot be encoded.
+ *
+ * @example
+ * ```ts
+ * import { defineStateMachine } from '@raft/core';
+ *
+ * export const counter = defineStateMachine({
+ *   initial: { count: 0 },
+ *   commands: { add: (state, amount: number) => (state.count += amount) },
+ *   queries: { count: (state) => state.count },
+ * });
+ * ```
+ */
+export function defineStateMachine<
+  State,
+  Commands extends StateFunctions<State>,
+  Queries extends StateFunctions<State>,
+  Version extends number | undefined = undefined,
+  Previous = unknown,
+  Fields extends DefinitionField = DefinitionField,
+>(
+  definition: StateMachineDefinition<State, Commands, Queries> &
+    Versioned<State, Commands, Queries, CommandContext, Version, Previous, Fields>,
+): StateMachineFactory<State, Commands, Queries>;
+export function defineStateMachine(definition: AnyDefinition): () => unknown {
+  checkObject('definition', definition);
+  const format = formatOf(definition.codec);
+  const initial = format.encodeInitial(definition.initial);
+  checkDefinition(definition);
+  const [commands, { queries }] = [withAlarm(definition, format), definition];
+  return factoryOf(() => ({ definition, format, initial, isKeyed: false, commands, queries, open: openSingleStore }));
+}

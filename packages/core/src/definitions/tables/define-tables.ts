@@ -1,0 +1,175 @@
+import { MAX_SECOND_VERSION } from '../../consensus/extensions/version-pairs.js';
+import { InvalidArgumentError } from '../../errors.js';
+import { requireSync } from '../../util/callbacks.js';
+import { checkInteger, checkObject, checkType, wrongType } from '../../util/check-arguments.js';
+import { checkDefinition, checkSync } from '../definition.js';
+import { factoryOf } from '../factory.js';
+import { formatOf } from '../format.js';
+import type { AnyDefinition, Model } from '../model.js';
+import type { StateFunctions, StateMachineFactory } from '../types.js';
+import { ALARM } from '../alarms/command.js';
+import { chainBefore } from '../versions/chain.js';
+import type { CommandContext } from '../versions/types.js';
+import { keyOf, rowFormatOf } from './rows.js';
+import { Schema } from './schema.js';
+import type { RowFunction, TableSchema } from './schema.js';
+import { openTableStore } from './store.js';
+import { indexesOf } from './table.js';
+import type {
+  Database,
+  ReadonlyDatabase,
+  Succession,
+  Tables,
+  TablesDefinition,
+  TablesField,
+  TablesState,
+} from './types.js';
+
+interface AnyTables extends Omit<AnyDefinition, 'migrate'> {
+  readonly tables: Readonly<Record<string, unknown>>;
+  readonly alarms?: Readonly<Record<string, TableSchema['alarm']>>;
+  readonly migrate?: Readonly<Record<string, RowFunction | 'drop' | 'dropIfEmpty' | undefined>>;
+}
+
+const fields: readonly TablesField[] = [
+  'version',
+  'previous',
+  'automatic',
+  'codec',
+  'tables',
+  'commands',
+  'queries',
+  'alarms',
+  'migrate',
+  'split',
+];
+
+/**
+ * Like {@link defineStateMachine}, but the state is tables of rows, with indexes. A command can use any rows, and changes
+ * nothing if it throws. Snapshots stream one row at a time, and a subscription reruns only when what it has read changes.
+ *
+ * Throws {@link InvalidArgumentError} if the definition is invalid.
+ *
+ * @example
+ * ```ts
+ * import { defineTables, table } from '@raft/core';
+ *
+ * export const game = defineTables({
+ *   version: 1,
+ *   tables: { players: table<{ score: number }>().index('byScore', (player) => [player.score]) },
+ *   commands: { win: (db, name: string) => ++(db.players.get(name) ?? db.players.set(name, { score: 0 })).score },
+ *   queries: { top: (db) => db.players.list({ index: 'byScore', reverse: true, limit: 10 }).items },
+ * });
+ * ```
+ */
+export function defineTables<
+  Of extends Tables,
+  Commands extends StateFunctions<Database<Of>>,
+  Queries extends StateFunctions<ReadonlyDatabase<Of>>,
+  Previous = unknown,
+  Migrated extends string = never,
+  Fields extends TablesField = TablesField,
+>(
+  definition: TablesDefinition<Of, Commands, Queries, Previous> &
+    Succession<Of, Commands, Queries, Previous, Migrated, Fields>,
+): StateMachineFactory<TablesState<Of>, Commands, Queries>;
+export function defineTables(given: object): () => unknown {
+  checkObject('definition', given);
+  const unknown = Object.keys(given).find((name) => !fields.includes(name as TablesField));
+  if (unknown !== undefined)
+    throw new InvalidArgumentError(`unknown field ${unknown}: defineTables takes ${fields.join(', ')}`);
+  const { tables, alarms = {}, migrate = {}, ...definition } = given as AnyTables;
+  checkInteger('version', definition.version, 1, MAX_SECOND_VERSION);
+  for (const [name, value] of Object.entries({ tables, alarms, migrate })) checkObject(name, value);
+  checkDefinition(definition);
+  const before = chainBefore(definition).at(-1);
+  checkAlarms(alarms, tables);
+  checkMigrations(migrate, tables, before);
+
+  const format = formatOf(definition.codec);
+  const schemas = Object.keys(tables).map((name) =>
+    tableSchemaOf(name, tables[name], alarms[name], migrate[name] as RowFunction),
+  );
+  const schema = new Schema(schemas, rowFormatOf(format, definition.codec === undefined));
+  const hasAlarms = schemas.some(({ alarm }) => alarm !== undefined);
+  return factoryOf(() => ({
+    definition,
+    format,
+    initial: new Uint8Array(),
+    isKeyed: true,
+    schema,
+    omittedAlarms: omittedAlarms(given as AnyTables, before),
+    droppedIfEmpty: Object.keys(migrate).filter((name) => migrate[name] === 'dropIfEmpty'),
+    commands: { ...definition.commands, ...(hasAlarms && { [ALARM]: alarmCommand(schema) }) },
+    queries: definition.queries,
+    open: openTableStore,
+  }));
+}
+
+function tableSchemaOf(
+  name: string,
+  table: unknown,
+  alarm: TableSchema['alarm'],
+  migrate: TableSchema['migrate'],
+): TableSchema {
+  if (!/^\w+$/.test(name) || name in Object.prototype)
+    throw new InvalidArgumentError(
+      `invalid table name ${JSON.stringify(name)}: use only ASCII letters, digits and underscores, and no property of Object.prototype`,
+    );
+  const indexes = indexesOf(table);
+  if (indexes === undefined) throw wrongType(`tables.${name}`, 'the result of table()', table);
+  return {
+    name,
+    alarm,
+    migrate,
+    indexes: [...indexes].map(([index, of]) => ({ name: index, path: `${name}.${index}`, of })),
+  };
+}
+
+function checkAlarms(alarms: NonNullable<AnyTables['alarms']>, tables: object): void {
+  for (const [name, alarm] of Object.entries(alarms)) {
+    if (alarm === undefined) continue;
+    if (!Object.hasOwn(tables, name)) throw new InvalidArgumentError(`invalid alarms.${name}: there is no such table`);
+    checkObject(`alarms.${name}`, alarm);
+    for (const part of ['at', 'run']) checkType(`alarms.${name}.${part}`, Reflect.get(alarm, part), 'function');
+    checkSync(`alarms.${name}.`, { ...alarm });
+  }
+}
+
+function checkMigrations(migrate: NonNullable<AnyTables['migrate']>, tables: object, before: Model | undefined): void {
+  const old = [...(before?.schema?.tables.keys() ?? [])];
+  const unknown = Object.keys(migrate).find((name) => !old.includes(name));
+  if (unknown !== undefined) throw new InvalidArgumentError(`invalid migrate.${unknown}: previous has no such table`);
+  for (const name of old) {
+    const step = migrate[name];
+    const isDropped = step === 'drop' || step === 'dropIfEmpty';
+    if (Object.hasOwn(tables, name) === isDropped)
+      throw new InvalidArgumentError(
+        `either keep the table ${name}, or remove it and set migrate.${name} to 'drop' or 'dropIfEmpty'`,
+      );
+    if (step === undefined || isDropped) continue;
+    checkType(`migrate.${name}`, step, 'function');
+    checkSync('migrate.', { [name]: step });
+  }
+}
+
+/** The alarm of another API has the name '', and any `alarms` replaces it. */
+function omittedAlarms(given: AnyTables, before: Model | undefined): Map<string, number> {
+  const { alarms, tables, version } = given;
+  const omitted = new Map(before?.omittedAlarms);
+  if (before?.definition.alarm !== undefined) omitted.set('', version!);
+  for (const { alarm, name } of before?.schema?.tables.values() ?? []) if (alarm) omitted.set(name, version!);
+  const isMentioned = (name: string): boolean => 'alarms' in given && (!name || alarms === undefined || name in alarms);
+  return new Map([...omitted].filter(([name]) => (!name || name in tables) && !isMentioned(name)));
+}
+
+function alarmCommand(schema: Schema): (db: unknown, id: unknown) => void {
+  return function (this: CommandContext, db, id) {
+    // The command may be repeated or outdated, or may have been proposed by the previous version.
+    if (typeof id !== 'string') return;
+    const { alarm, name = '' } = schema.tableOf(id) ?? {};
+    const row = alarm && (db as Database<Tables>)[name]!.get(keyOf(id));
+    if (row !== undefined && schema.deadlineOf(id, row) <= this.now)
+      requireSync(alarm!.run.call(this, db as object, row, keyOf(id)), 'alarm.run');
+  };
+}

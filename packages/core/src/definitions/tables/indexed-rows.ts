@@ -1,0 +1,325 @@
+import { describeThrown } from '../../util/thrown.js';
+import { LazyRow } from '../keyed/sorted-map.js';
+import type { SortedMap, Row } from '../keyed/sorted-map.js';
+import type { KeptIndexes, StoreOwner } from '../model.js';
+import { pacer } from '../../util/pacer.js';
+import { IndexEntries } from './index-entries.js';
+import { firstPartOf, justAfter, keyIn } from './positions.js';
+import { boundsOf, scopeOf } from './range.js';
+import type { Range } from './range.js';
+import { idOf, nameOf } from './rows.js';
+import type { IndexSchema, Schema, TableSchema } from './schema.js';
+import { requireStackSpace } from './stack.js';
+
+/**
+ * A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). The rows of
+ * all tables share this sorted key space. A stored row is never modified: a command works on a copy, which replaces the
+ * row once nothing can fail.
+ */
+export type Rows = SortedMap<object | undefined>;
+
+export interface Listed {
+  readonly position: string;
+  readonly id: string;
+  /** The stored row, if the list has had to read it. */
+  readonly stored?: object | undefined;
+}
+
+/** A change that can no longer fail. `positions` has the new row's position in each index of its table. */
+export interface Write {
+  readonly table: TableSchema;
+  readonly id: string;
+  readonly stored: object | undefined;
+  readonly row: object | undefined;
+  readonly positions: readonly (string | undefined)[];
+}
+
+/** Work that has to end before some indexes of a table, or the table itself, can be listed. */
+export interface Build {
+  readonly table: TableSchema;
+  readonly indexes: readonly IndexSchema[];
+  readonly hasPlaceholders: boolean;
+  readonly waiting: (() => void)[];
+  /** Continues the work until it is done, or until `pace` returns a pause. */
+  readonly advance: (pace: Pace) => Promise<void> | undefined;
+  /** Set if a row cannot be migrated. */
+  failure?: { readonly error: unknown };
+}
+
+type Pace = () => Promise<void> | undefined;
+
+/** `from` has the contents of the store. If it is from another copy of this package, its indexes are built again. */
+type Inherited = KeptIndexes & { readonly from: IndexedRows };
+
+/**
+ * The stored rows and their indexes. Indexes are derived, so each member builds them at its own pace. Writes also update an
+ * unfinished index, and no call ever reads one, so that pace cannot affect a result.
+ */
+export class IndexedRows {
+  readonly schema: Schema;
+  readonly rows: Rows;
+  readonly #owner: StoreOwner;
+  readonly #indexes = new Map<IndexSchema, IndexEntries>();
+  /** The paths of the indexes whose function has given two values for a row. */
+  readonly #unstable = new Set<string>();
+  #builds: readonly Build[] = [];
+  #isClosed = false;
+  #isRunning = false;
+
+  /** `origin` is where the rows come from: the previous version's tables, a split of objects, or anything else. */
+  constructor(schema: Schema, rows: Rows, owner: StoreOwner, origin?: IndexedRows | 'objects', inherited?: Inherited) {
+    this.schema = schema;
+    this.rows = rows;
+    this.#owner = owner;
+    const previous = origin === 'objects' ? undefined : origin;
+    for (const table of schema.tables.values()) {
+      const kept = inherited?.from instanceof IndexedRows ? this.#inherit(table, inherited) : [];
+      const indexes = table.indexes.filter((index) => !kept.includes(index));
+      for (const index of indexes) this.#indexes.set(index, new IndexEntries());
+      const old = previous?.schema.tables.get(table.name);
+      const hasPlaceholders = origin === 'objects' || (old && previous?.buildOf(old, undefined)) !== undefined;
+      const { low, high } = boundsOf(table);
+      if ((indexes.length > 0 || hasPlaceholders) && rows.range(low, high).next().done !== true)
+        this.#add({ table, indexes, hasPlaceholders, waiting: [], advance: this.#filler(table, indexes) });
+    }
+  }
+
+  #add(build: Build): void {
+    this.#builds = [...this.#builds, build];
+  }
+
+  /** Takes over the table's kept indexes, except those that are unfinished or known to be wrong. Returns them. */
+  #inherit(table: TableSchema, inherited: Inherited): IndexSchema[] {
+    const { from, paths, unchecked } = inherited;
+    const oldTable = from.schema.tables.get(table.name);
+    const pairs = new Map<IndexSchema, IndexSchema>();
+    for (const index of table.indexes) {
+      if (!paths.has(index.path) || from.#unstable.has(index.path)) continue;
+      const old = oldTable!.indexes.find(({ name }) => name === index.name)!;
+      if (from.buildOf(oldTable!, old) !== undefined) continue;
+      this.#indexes.set(index, from.#indexes.get(old)!);
+      pairs.set(index, old);
+    }
+    const indexes = [...pairs.keys()];
+    if (indexes.length > 0 && unchecked.size > 0)
+      this.#add({
+        table,
+        indexes,
+        hasPlaceholders: false,
+        waiting: [],
+        advance: this.#repairer(table, pairs, inherited),
+      });
+    return indexes;
+  }
+
+  /** Throws if the row still has to be migrated, and that fails. */
+  get(id: string): object | undefined {
+    return stateOf(this.rows.get(id));
+  }
+
+  /** Returns one more row than the limit, if there is one. The index must be finished. */
+  list(table: TableSchema, { high, index, limit, low, reverse }: Range, isSkipped: (id: string) => boolean): Listed[] {
+    const found: Listed[] = [];
+    const outdated: string[] = [];
+    const entries = index && this.#indexes.get(index)!;
+    for (const entry of (entries ?? this.rows).range(low, high, reverse)) {
+      const position = typeof entry === 'string' ? entry : entry.key;
+      const id = entries ? idOf(table.name, keyIn(position)) : position;
+      if (isSkipped(id)) continue;
+      const row = index && this.rows.get(id);
+      const stored = stateOf(row);
+      if (index !== undefined && !this.#isAt(position, index, id, stored)) {
+        requireStackSpace();
+        this.#reportUnstable(index, id);
+        outdated.push(position);
+        continue;
+      }
+      // The row's own key equals `id`, but V8 may store a part of a position with two bytes per character.
+      if (found.push({ position, id: row?.key ?? id, stored }) > limit) break;
+    }
+    for (const position of outdated) entries!.delete(position);
+    return found;
+  }
+
+  #isAt(position: string, index: IndexSchema, id: string, stored: object | undefined): boolean {
+    try {
+      return this.schema.positionOf(index, id, stored) === position;
+    } catch {
+      // The function accepted this row before, so the caller reports it as unstable.
+      return false;
+    }
+  }
+
+  write({ id, positions, row, stored, table }: Write): void {
+    const { changes, willChange } = this.#owner;
+    willChange?.(id);
+    if (row === undefined) this.rows.delete(id);
+    else this.rows.put(id, row);
+    changes.report(id);
+    if ((stored === undefined || row === undefined) && changes.hasRanges)
+      changes.reportPosition(scopeOf(table.name), id);
+    for (let at = 0; at < positions.length; at++) {
+      const from = this.#positionOf(table.indexes[at]!, id, stored);
+      if (from !== positions[at]) this.#move(table, table.indexes[at]!, id, from, positions[at]);
+    }
+  }
+
+  /**
+   * A row that was written just before a switch may not fit a new index. All members omit it, so that a command can still
+   * repair it. Stopping would be no help, because an edited function would accept commands that were rejected.
+   */
+  #positionOf(index: IndexSchema, id: string, stored: object | undefined): string | undefined {
+    try {
+      return this.schema.positionOf(index, id, stored);
+    } catch (error) {
+      const advice = 'the index omits such rows until a command or the next version corrects them';
+      this.#owner.hosts.first?.indexFailed?.(index.path, `${describeThrown(error)}; ${advice}`);
+      return undefined;
+    }
+  }
+
+  #move(table: TableSchema, index: IndexSchema, id: string, from: string | undefined, to: string | undefined): void {
+    const { changes } = this.#owner;
+    const entries = this.#indexes.get(index)!;
+    if (from !== undefined && !entries.delete(from) && !this.buildOf(table, index)) this.#reportUnstable(index, id);
+    if (to !== undefined) entries.add(to);
+    if (!changes.hasRanges) return;
+    for (const position of [from, to]) {
+      if (position === undefined) continue;
+      changes.reportPosition(scopeOf(index.path), position);
+      changes.reportPosition(scopeOf(index.path, firstPartOf(position)), position);
+    }
+  }
+
+  #reportUnstable({ path }: IndexSchema, id: string): void {
+    this.#unstable.add(path);
+    this.#owner.hosts.first?.indexFailed?.(
+      path,
+      `the index ${path} has given two values for ${nameOf(id)}, so lists can miss rows and replicas can diverge; its function must depend only on the row and the key`,
+    );
+  }
+
+  get isBuilding(): boolean {
+    return this.#isRunning;
+  }
+
+  /** The build that has to finish before this index, or the table itself, can be listed. */
+  buildOf(table: TableSchema, index: IndexSchema | undefined): Build | undefined {
+    return this.#builds.find(
+      (build) => build.table === table && (index === undefined ? build.hasPlaceholders : build.indexes.includes(index)),
+    );
+  }
+
+  /** Runs the builds in slices, until they have ended or are no longer needed. */
+  async build(): Promise<void> {
+    const { hosts } = this.#owner;
+    const host = hosts.first;
+    const pace = pacer(host?.clock);
+    this.#isRunning = true;
+    while (!this.#isClosed && hosts.first === host) {
+      const builds = this.#builds.filter(({ failure }) => failure === undefined);
+      const next = builds.find(({ waiting }) => waiting.length > 0) ?? builds[0];
+      if (next === undefined) break;
+      const pause = this.#advance(next, pace);
+      if (pause !== undefined) await pause;
+    }
+    this.#isRunning = false;
+    for (const build of this.#builds) for (const resume of build.waiting.splice(0)) resume();
+  }
+
+  /** Does the rest of a build in one step, for a caller that has not waited. */
+  finish(build: Build): void {
+    requireStackSpace();
+    if (build.failure === undefined) void this.#advance(build, () => undefined);
+    if (build.failure !== undefined) throw build.failure.error;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #advance(build: Build, pace: Pace): Promise<void> | undefined {
+    const { advance, table, waiting } = build;
+    try {
+      const pause = advance(pace);
+      if (pause !== undefined) return pause;
+      this.#builds = this.#builds.filter((each) => each !== build);
+    } catch (error) {
+      build.failure = { error };
+      const message = `cannot build the indexes of ${table.name}, so a command that needs them will stop this node: ${describeThrown(error)}`;
+      this.#owner.hosts.first?.indexFailed?.(table.name, message);
+    }
+    for (const resume of waiting.splice(0)) resume();
+    return undefined;
+  }
+
+  /** Walks through a table, to fill its new indexes and remove its placeholders. */
+  #filler(table: TableSchema, indexes: readonly IndexSchema[]): Build['advance'] {
+    const { low, high } = boundsOf(table);
+    let nextId = low;
+    return (pace) => {
+      const placeholders: string[] = [];
+      try {
+        for (const { key: id, state } of this.rows.range(nextId, high)) {
+          if (state === undefined) placeholders.push(id);
+          for (const index of indexes) {
+            const position = this.#positionOf(index, id, state);
+            if (position !== undefined) this.#indexes.get(index)!.collect(position);
+          }
+          const pause = pace();
+          if (pause === undefined) continue;
+          nextId = justAfter(id);
+          return pause;
+        }
+      } finally {
+        for (const id of placeholders) this.rows.delete(id);
+      }
+      nextId = high;
+      for (const index of indexes) {
+        while (this.#indexes.get(index)!.flush()) {
+          const pause = pace();
+          if (pause !== undefined) return pause;
+        }
+      }
+      return undefined;
+    };
+  }
+
+  /**
+   * Corrects the kept indexes for the rows that no rehearsal has compared. `pairs` maps each index to its old version.
+   *
+   * Suppose that `migrate` trims names, and all names were already trimmed during the rehearsal. A command then stored ' Ann',
+   * so the kept index has that row under ' Ann' instead of 'Ann'. Only the old row and the old function can tell where that entry
+   * is. A command may also rename the row to 'Bea' after the switch, before this reaches it. That write finds no 'Ann' to
+   * delete, and adds 'Bea'. So this deletes the old version's position, and adds that of the row as it is now.
+   */
+  #repairer(
+    table: TableSchema,
+    pairs: ReadonlyMap<IndexSchema, IndexSchema>,
+    { from, unchecked }: Inherited,
+  ): Build['advance'] {
+    const { low } = boundsOf(table);
+    const ids = unchecked.values();
+    const repair = (id: string): void => {
+      const [oldRow, row] = [from.rows.get(id)?.state, this.rows.get(id)?.state];
+      for (const [index, old] of pairs) {
+        const [before, after] = [from.#positionOf(old, id, oldRow), this.#positionOf(index, id, row)];
+        if (before !== undefined && before !== after) this.#indexes.get(index)!.delete(before);
+        if (after !== undefined) this.#indexes.get(index)!.add(after);
+      }
+    };
+    return (pace) => {
+      for (let next = ids.next(); next.done !== true; next = ids.next()) {
+        if (next.value.startsWith(low)) repair(next.value);
+        const pause = pace();
+        if (pause !== undefined) return pause;
+      }
+      return undefined;
+    };
+  }
+}
+
+function stateOf(row: Row<object | undefined> | undefined): object | undefined {
+  if (row instanceof LazyRow && !row.isLoaded) requireStackSpace();
+  return row?.state;
+}

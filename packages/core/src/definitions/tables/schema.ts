@@ -1,0 +1,67 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { requireSync } from '../../util/callbacks.js';
+import { describeThrown } from '../../util/thrown.js';
+import { checkDeadline } from '../alarms/deadline.js';
+import { positionOf } from './positions.js';
+import { keyOf, nameOf, tableOf } from './rows.js';
+import type { RowFormat } from './rows.js';
+import { requireStackSpace } from './stack.js';
+
+export type RowFunction = (row: object, key: string) => unknown;
+
+export interface IndexSchema {
+  readonly name: string;
+  /** `table.name` */
+  readonly path: string;
+  readonly of: RowFunction;
+}
+
+export interface TableSchema {
+  readonly name: string;
+  readonly indexes: readonly IndexSchema[];
+  readonly alarm: { at(row: object): unknown; run(db: object, row: object, key: string): unknown } | undefined;
+  /** Converts a row of the previous version. */
+  readonly migrate: RowFunction | undefined;
+}
+
+/**
+ * The validated tables of one version, and what they derive from a row. Members call those functions at different times, so
+ * each call gets its own copy of the row.
+ */
+export class Schema {
+  readonly tables: ReadonlyMap<string, TableSchema>;
+  readonly rows: RowFormat;
+
+  constructor(tables: readonly TableSchema[], rows: RowFormat) {
+    this.tables = new Map(tables.map((table) => [table.name, table]));
+    this.rows = rows;
+  }
+
+  tableOf(id: string): TableSchema | undefined {
+    return this.tables.get(tableOf(id));
+  }
+
+  /** Undefined if there is no row, or the index omits it. Without an index, the position is the id. */
+  positionOf(index: IndexSchema | undefined, id: string, row: object | undefined): string | undefined {
+    if (row === undefined) return undefined;
+    if (index === undefined) return id;
+    try {
+      const key = keyOf(id);
+      const value = requireSync(index.of.call(undefined, this.rows.copy(row), key), 'its function');
+      return (value ?? false) === false ? undefined : positionOf(value, key);
+    } catch (error) {
+      requireStackSpace();
+      throw new InvalidArgumentError(`cannot add ${nameOf(id)} to the index ${index.name}: ${describeThrown(error)}`);
+    }
+  }
+
+  /** One element for each index of the table. */
+  positionsOf({ indexes }: TableSchema, id: string, row: object | undefined): (string | undefined)[] {
+    return indexes.map((index) => this.positionOf(index, id, row));
+  }
+
+  /** Infinity if there is no deadline. */
+  deadlineOf(id: string, row: object): number {
+    return checkDeadline(requireSync(this.tableOf(id)?.alarm?.at(this.rows.copy(row)), 'alarm.at'));
+  }
+}

@@ -1,0 +1,151 @@
+import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
+import { deepCopy } from '../../serializer/deep-copy.js';
+import { requireSync } from '../../util/callbacks.js';
+import { runCommand, runQuery } from '../calls.js';
+import type { CallKind } from '../calls.js';
+import { readObjects, writeObjects } from '../keyed/snapshot.js';
+import { hashOf } from '../objects/store.js';
+import { SortedMap } from '../keyed/sorted-map.js';
+import type { Model, Store, StoreOwner } from '../model.js';
+import { IndexedRows } from './indexed-rows.js';
+import type { Rows, Write } from './indexed-rows.js';
+import { nameOf, tableOf } from './rows.js';
+import { SecondRuns } from './second-run.js';
+import type { Outcome } from './second-run.js';
+import { Transaction } from './transaction.js';
+
+/** The search for a lost change only logs a warning, so after this many runs of a command, it covers a sample. */
+const INSPECTED_RUNS = 1000;
+const INSPECTION_INTERVAL = 61;
+
+interface TableStore extends Store {
+  contents(): IndexedRows;
+}
+
+/** The state of `defineTables`. */
+export function openTableStore(model: Model, owner: StoreOwner): TableStore {
+  const { changes, hosts, time } = owner;
+  const { format } = model;
+  const { canonical } = format;
+  const schema = model.schema!;
+  const context = Object.freeze({
+    get now() {
+      return time!.now;
+    },
+  });
+  const runs = new Map<string, number>();
+  let contents = new IndexedRows(schema, new SortedMap(), owner);
+
+  const call = (transaction: Transaction, kind: CallKind, name: string, args: readonly unknown[]): unknown =>
+    transaction.run((db) =>
+      requireSync(model[kind][name]!.call(kind === 'commands' ? context : undefined, db, ...args), name),
+    );
+  const stream = (encode: (row: object) => Uint8Array | string): AsyncIterable<Uint8Array> =>
+    writeObjects(
+      'defineTables',
+      contents.rows.scan(({ state }) => state && encode(state)),
+      hosts.first?.clock,
+    );
+  const snapshot = (): AsyncIterable<Uint8Array> => stream((row) => schema.rows.encode(row));
+
+  /** Runs a command without storing its writes. */
+  function attempt(transaction: Transaction, name: string, args: readonly unknown[]): Outcome {
+    let writes: Write[] = [];
+    const command = (): unknown => {
+      const result = call(transaction, 'commands', name, args);
+      writes = transaction.prepare();
+      return result;
+    };
+    const result = runCommand(format, name, command, () => undefined);
+    return { result, writes };
+  }
+
+  const secondRuns = new SecondRuns(model, (name, args) => {
+    const trial = new Transaction(contents, { isCommand: true, isTrial: true });
+    const outcome = attempt(trial, name, args);
+    return trial.failure === undefined && trial.neededBuild === undefined ? outcome : undefined;
+  });
+
+  function inspectsNextRun(name: string): boolean {
+    const count = runs.get(name) ?? 0;
+    runs.set(name, count + 1);
+    return count < INSPECTED_RUNS || count % INSPECTION_INTERVAL === 0;
+  }
+
+  /** Members sample different runs, so this must not affect the outcome of the command. */
+  function warnOfLostChange(name: string, transaction: Transaction): void {
+    try {
+      const lost = transaction.findLostChange();
+      if (lost !== undefined) hosts.first?.changeLost?.(name, nameOf(lost));
+    } catch {
+      // An argument with a getter or a proxy may no longer be readable. Its row was stored correctly.
+    }
+  }
+
+  return {
+    contents: () => contents,
+    execute(name, args) {
+      const transaction = new Transaction(contents, { isCommand: true, isInspected: inspectsNextRun(name) });
+      const checkAgain = secondRuns.plan(hosts.first, name, args);
+      const outcome = attempt(transaction, name, args);
+      if (transaction.failure !== undefined) throw transaction.failure.error;
+      const { result, writes } = outcome;
+      // This comes first, because the second run may change an object that both runs pass to `set`.
+      if (!(result instanceof CommandRejectedError)) warnOfLostChange(name, transaction);
+      checkAgain?.(outcome);
+      if (result instanceof CommandRejectedError) return result;
+      for (const write of writes) contents.write(write);
+      return result;
+    },
+    query(name, args) {
+      const transaction = new Transaction(contents, { isCommand: false, reads: changes.startReads?.() });
+      const result = runQuery(format, name, undefined, () => call(transaction, 'queries', name, args));
+      if (transaction.failure !== undefined) throw transaction.failure.error;
+      return result;
+    },
+    isBuilding: () => contents.isBuilding,
+    waitOf(kind, name, args) {
+      const trial = new Transaction(contents, { isCommand: kind === 'commands', isTrial: true });
+      try {
+        // The real call must get the arguments unchanged.
+        call(trial, kind, name, deepCopy(args, new Map()));
+      } catch {
+        // The real call reports its own error.
+      }
+      const build = trial.neededBuild;
+      return build && new Promise((resolve) => void build.waiting.push(resolve));
+    },
+    snapshot,
+    // A command has already encoded or copied each row in one step.
+    limitedSnapshot: snapshot,
+    async restore(chunks) {
+      const rows: Rows = new SortedMap();
+      await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes) => {
+        if (schema.tableOf(id) === undefined)
+          throw new InvalidArgumentError(
+            `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks; to remove a table, add a version that drops it`,
+          );
+        rows.put(id, format.decode(bytes) as object);
+      });
+      contents = new IndexedRows(schema, rows, owner);
+      await contents.build();
+    },
+    digest: canonical && (() => hashOf(stream(canonical))),
+    // All members store copies, so equal rows never differ in what they share.
+    valueDigest: undefined,
+    pause: () => undefined,
+    get: (id) => contents.get(id) && contents.rows.get(id),
+    items: () => contents.rows,
+    async copy(id) {
+      const row = contents.get(id);
+      return row && schema.rows.copy(row);
+    },
+    close: () => contents.close(),
+    adopt(items, { before, from, kept }) {
+      const origin = before.schema ? (from as TableStore).contents() : before.isKeyed ? 'objects' : undefined;
+      const inherited = kept && { ...kept, from: (kept.store as TableStore).contents() };
+      contents = new IndexedRows(schema, new SortedMap(items as Rows), owner, origin, inherited);
+      void contents.build();
+    },
+  };
+}

@@ -1,0 +1,154 @@
+import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
+import { offerTraits } from '../../node/machine/traits.js';
+import { KEEP_CODEC, wrapperError } from '../../node/machine/versions.js';
+import type { Versions } from '../../node/machine/versions.js';
+import { joined } from '../../node/snapshots/format/chunks.js';
+import { copyThrown } from '../../serializer/deep-copy.js';
+import type { LogIndex } from '../../types.js';
+import { keepCode } from '../../util/kept-code.js';
+import { dispatchCalls } from '../calls.js';
+import type { CallKind } from '../calls.js';
+import { definitionTraits } from '../definition.js';
+import type { Model } from '../model.js';
+import { ALARM } from '../alarms/command.js';
+import { attachAlarms } from '../alarms/scheduler.js';
+import type { Alarms } from '../alarms/scheduler.js';
+import { commandVersionsOfChain, namesOf, versionOf, versionOmittingAlarm } from './chain.js';
+import type { Chain } from './chain.js';
+import { withHeader } from './snapshot.js';
+import { VersionedState } from './state.js';
+
+/** Creates the state machine of a definition with a `version`. It passes each call to the version that is active. */
+export function createVersionedMachine(chain: Chain): object {
+  const latest = chain.at(-1)!;
+  const names = { commands: namesOf(chain, 'commands'), queries: namesOf(chain, 'queries') };
+  const commandVersions = commandVersionsOfChain(chain);
+  const state = new VersionedState(chain);
+  const { changes, hosts, time } = state;
+
+  function unavailable(kind: CallKind, name: string): CommandVersionError {
+    const call = `the ${kind === 'commands' ? 'command' : 'query'} ${name}`;
+    const { since } = names[kind][name]!;
+    return new CommandVersionError(
+      since > state.version
+        ? `${call} needs version ${since} of the state machine, but the cluster is still at version ${state.version}`
+        : `${call} no longer exists in version ${state.version} of the state machine`,
+    );
+  }
+
+  function execute(name: string, args: readonly unknown[], index: LogIndex): unknown {
+    if (hosts.size === 0)
+      throw new InvalidArgumentError(
+        `cannot apply commands without a node, which provides the version and the time; a wrapper ${KEEP_CODEC}, and a test can use testStateMachine of @raft/testkit`,
+      );
+    if (!time.advanceTo(index)) throw wrapperError('must pass on the index of each entry');
+    const { model, store } = state;
+    state.willRun();
+    if (model.schema === undefined) state.willChange(model.isKeyed ? String(args[0]) : '');
+    // The command was proposed just before the switch that removed it.
+    if (!Object.hasOwn(model.commands, name)) return new CommandRejectedError(unavailable('commands', name));
+    if (!model.isKeyed) changes.report('');
+    const result =
+      name === ALARM && alarms !== undefined
+        ? alarms.observe(model.isKeyed ? args[0] : '', () => store.execute(name, args))
+        : store.execute(name, args);
+    return state.version > 0 && result instanceof CommandRejectedError ? keepCode(result, result.cause) : result;
+  }
+
+  function query(name: string, args: readonly unknown[]): unknown {
+    if (!Object.hasOwn(state.model.queries, name)) throw unavailable('queries', name);
+    try {
+      return state.store.query(name, args);
+    } catch (error) {
+      if (state.version === 0) throw error;
+      // A frozen error cannot be marked.
+      throw keepCode(Object.isExtensible(error) ? error : copyThrown(error), error);
+    }
+  }
+
+  function waitOf(kind: CallKind, call: unknown): Promise<void> | undefined {
+    const [name, ...args]: readonly unknown[] = Array.isArray(call) ? call : [];
+    return Object.hasOwn(state.model[kind], name as string)
+      ? state.store.waitOf?.(kind, name as string, args)
+      : undefined;
+  }
+
+  const header = (): VersionedState['header'] => state.header;
+  const snapshot = (): AsyncIterable<Uint8Array> => withHeader(header, () => state.store.snapshot());
+  const machine = {
+    ...dispatchCalls(latest.format, {
+      ...names,
+      commandVersions,
+      trimsArguments: latest.schema !== undefined,
+      checkCall(kind, name, args) {
+        const { model } = names[kind][name]!;
+        if (versionOf(model) < state.version) throw unavailable(kind, name);
+        // Before a split, the alarm has no key, although the newest version needs one.
+        (name === ALARM ? state.model : model).checkArguments?.(name, args);
+      },
+      execute,
+      query,
+    }),
+    snapshot,
+    restore: (chunks: AsyncIterable<Uint8Array>) => state.restore(chunks),
+    // The digest of a version must not depend on which other versions a member has.
+    ...(chain.some(hasDigest) && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
+  };
+  let alarms: Alarms | undefined;
+  const versions: Versions = {
+    known: chain.map(versionOf).filter((version) => version > 0),
+    unversionedLatest: chain[0]!.definition.commandVersions?.latest ?? 0,
+    commandVersions,
+    omittingAlarm: versionOmittingAlarm(chain),
+    time,
+    toCommandVersion: (version) => version,
+    fromCommandVersion: (version) => version,
+    active: () => state.version,
+    isUsed: () => state.isUsed,
+    backlogMs: () => state.backlogMs,
+    rehearse: async (isCanceled) => void (await state.rehearse(versionOf(latest), isCanceled)),
+    async digestMigration(version, isCanceled, delay) {
+      // The leader may already run a release that has replaced 'dropIfEmpty' with 'drop'. Its switch would stop this member.
+      state.dropCheck(version)?.();
+      const digest = await state.rehearse(version, isCanceled, delay);
+      state.expectSwitch(version);
+      return digest;
+    },
+    dropCheck: (version) => state.dropCheck(version),
+    switchTo: (version, kind) => state.switchTo(version, kind),
+    attach: (context) => (alarms = attachAlarms(context, state)).stop,
+    failingAlarms: () => alarms?.failing() ?? 0,
+  };
+  offerTraits(machine, {
+    ...definitionTraits(latest.definition, names.commands),
+    limitedDigest: hasDigest(latest)
+      ? undefined
+      : (limit) => ({
+          snapshot: () => withHeader(header, () => state.store.limitedSnapshot(limit)),
+          ...(state.store.digest && { digest: state.store.digest }),
+        }),
+    valueDigest: async (limit) => state.store.valueDigest?.(limit),
+    hosts,
+    pause: () => state.store.pause(),
+    changes,
+    // Only tables renew a subscription's scope. Otherwise it stays valid: a query of a single state has none, and keys never change.
+    scopeOf: (call) => state.model.scopeOf?.(call),
+    reportsReads: latest.schema !== undefined,
+    indexWaits: latest.schema && {
+      isBuilding: () => state.store.isBuilding?.() === true,
+      ofCommand: (call, index) => (time.advanceTo(index) ? waitOf('commands', call) : undefined),
+      ofQuery: (call) => waitOf('queries', call),
+    },
+    versions,
+  });
+  return machine;
+}
+
+const hasDigest = ({ definition, format }: Model): boolean =>
+  definition.digest !== undefined || format.canonical !== undefined;
+
+async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const chunk of chunks) parts.push(chunk);
+  return joined(parts);
+}

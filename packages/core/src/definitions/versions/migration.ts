@@ -1,0 +1,172 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { fingerprint, hashText, mix } from '../../serializer/fingerprint.js';
+import { isObject } from '../../serializer/objects.js';
+import { finish } from '../../serializer/slices.js';
+import type { Slices } from '../../serializer/slices.js';
+import { requireSync } from '../../util/callbacks.js';
+import { describeThrown } from '../../util/thrown.js';
+import { copyAnyState, copyInSlices, copyState } from '../format.js';
+import { SortedPages } from '../keyed/sorted-pages.js';
+import type { Item, KeptIndexes, Migration, Model, Store } from '../model.js';
+import { migrateToTables } from '../tables/migration.js';
+import type { Guard } from '../tables/migration.js';
+import { versionOf } from './chain.js';
+import type { Chain } from './chain.js';
+import { checkDrops } from './drops.js';
+import { itemsOf } from '../keyed/pairs.js';
+
+const MAX_SPINS = 100_000;
+const AFTER_SWITCH =
+  '; nothing is lost: deploy a release whose migration also accepts this data, and gives the same results as before for all other data';
+/** The restore of a backup migrates too, before there is a cluster. */
+const ROWS_AFTER_SWITCH =
+  "; nothing is lost, but if the cluster has already switched, change back to 'drop' if it switched with that, and otherwise keep the table in the new version";
+
+/** Moves the state of `from` into `to`, which belongs to the next model. Objects migrate on first use. */
+export function migrate(before: Model, from: Store, model: Model, to: Store, kept: KeptIndexes | undefined): void {
+  if (model.droppedIfEmpty?.length) checkDrops([before, model], from.items(), ROWS_AFTER_SWITCH);
+  from.close();
+  const { convert, failure } = migrationOf(model, AFTER_SWITCH);
+  // A snapshot may still be reading the old object, and a migration that fails has to leave it intact.
+  const needsCopy = before.isKeyed && model.definition.migrate !== undefined;
+  const items = regroupAll(before, model, new SortedPages(from.items()));
+  to.adopt(Array.isArray(to.items()) ? ([...items.values()] as never) : items, {
+    before,
+    from,
+    kept,
+    convert: (old, key) => convert(needsCopy ? copyAnyState(before.format, old) : old, key),
+    failure,
+  });
+}
+
+/** Even wrapping each of a million items could cost the leader its office. Unless their keys change, that can wait too. */
+function regroupAll(before: Model, model: Model, items: SortedPages<Item>): SortedPages<Item> {
+  const convert = (some: readonly Item[]): readonly Item[] => regroup(before, model, some, AFTER_SWITCH);
+  const isSplit = model.definition.split !== undefined;
+  return isSplit ? new SortedPages(convert([...items.values()])) : items.converted(convert);
+}
+
+/** Returns the items under the keys that they have in `model`, in key order. */
+function regroup(before: Model, model: Model, items: readonly Item[], advice: string): readonly Item[] {
+  if (model.schema !== undefined) return migrateToTables(before, model, items, guardOf(model, advice));
+  return model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, advice) : items;
+}
+
+function guardOf(model: Model, advice: string): Guard {
+  return (what, work) => {
+    try {
+      return work();
+    } catch (error) {
+      throw migrationError(model, what(), error, advice);
+    }
+  };
+}
+
+export interface Fingerprints {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** Receives a migrated row's position in each index of its table. */
+export type PositionsListener = (positions: readonly (string | undefined)[]) => void;
+
+/**
+ * Does the work of all migrations in the chain. They may change the item's state, so pass a copy. `onPositions` is called for
+ * each row that the last model gets.
+ */
+export function* rehearse(chain: Chain, item: Item, onPositions?: PositionsListener): Slices<Fingerprints> {
+  const before = yield* fingerprintAfter(chain.slice(0, 1), item);
+  return { before, after: yield* fingerprintAfter(chain, item, onPositions) };
+}
+
+function* fingerprintAfter([before, ...later]: Chain, item: Item, onPositions?: PositionsListener): Slices<number> {
+  const model = later[0];
+  if (model === undefined) return mix(hashText(item.key), yield* fingerprint(item.state));
+  if (model.droppedIfEmpty?.length) checkDrops([before!, model], [item], '');
+  let hash = 0;
+  for (const each of regroup(before!, model, [item], '')) {
+    const { key } = each;
+    const migrated = model.schema
+      ? rehearseRow(model, each, later.length === 1 ? onPositions : undefined)
+      : yield* rehearseState(model, each);
+    // The result must not depend on the length of the chain, because releases may reach a version in different steps.
+    if (migrated !== undefined) hash ^= yield* fingerprintAfter(later, { key, state: migrated }, onPositions);
+    yield;
+  }
+  return hash;
+}
+
+function* rehearseState(model: Model, { key, state }: Item): Slices<unknown> {
+  const migration = migrationOf(model, '');
+  try {
+    const converted = migration.convert(state, key);
+    return model.isKeyed ? copyState(model.format, converted) : yield* copyInSlices(model.format, converted);
+  } catch (error) {
+    throw migration.failure(error, key);
+  }
+}
+
+/** Reading the state migrates the row. Its new indexes must accept it too. */
+function rehearseRow(model: Model, { key, state }: Item, onPositions: PositionsListener | undefined): unknown {
+  try {
+    const positions = model.schema!.positionsOf(model.schema!.tableOf(key)!, key, state as object | undefined);
+    onPositions?.(positions);
+    return state;
+  } catch (error) {
+    throw migrationError(model, 'the state', error, '');
+  }
+}
+
+/**
+ * Migrates the item, and returns a function that throws unless it gets the same result again. That reveals `Date.now()`,
+ * random values and counters, even on a single node, which has no other member to compare with.
+ */
+export function sampleOf(chain: Chain, { key, state }: Item): () => void {
+  const { format, isKeyed } = chain[0]!;
+  const sample = copyAnyState(format, state);
+  const run = (): number => finish(fingerprintAfter(chain, { key, state: copyAnyState(format, sample) }));
+  const first = run();
+  // Wait for the next millisecond. The limit is for a clock that a test has stopped.
+  for (let spins = 0, time = Date.now(); Date.now() === time && spins < MAX_SPINS;) spins++;
+  return () => {
+    if (run() === first) return;
+    const cause = new Error(
+      'two runs gave different results; a migration must not use the clock, random values or outside variables',
+    );
+    throw migrationError(chain.at(-1)!, isKeyed ? `the object ${JSON.stringify(key)}` : 'the state', cause, '');
+  };
+}
+
+function migrationOf(model: Model, advice: string): Migration {
+  const { migrate } = model.definition;
+  return {
+    convert: (old) => (migrate === undefined ? old : checkState(requireSync(migrate(old), 'migrate'), 'migrate')),
+    failure: (cause, key) =>
+      migrationError(model, model.isKeyed ? `the object ${JSON.stringify(key)}` : 'the state', cause, advice),
+  };
+}
+
+/** Returns the objects in key order. */
+function split(model: Model, old: unknown, advice: string): Item[] {
+  try {
+    const pairs = requireSync(model.definition.split!(old), 'split') as Iterable<unknown>;
+    if (!isObject(pairs) || !(Symbol.iterator in pairs))
+      throw new Error('split must return a list of [key, state] pairs');
+    const items = itemsOf(pairs, '');
+    for (const { state } of items) checkState(state, 'split');
+    return items;
+  } catch (error) {
+    throw migrationError(model, 'the state', error, advice);
+  }
+}
+
+/** Catches a migration that changes its argument and returns nothing, as a command would. */
+function checkState(state: unknown, name: string): unknown {
+  if (isObject(state)) return state;
+  throw new Error(`${name} must return the new state, not ${state === null ? 'null' : typeof state}`);
+}
+
+function migrationError(model: Model, what: string, cause: unknown, advice: string): Error {
+  const message = `cannot migrate ${what} to version ${versionOf(model)}: ${describeThrown(cause)}${advice}`;
+  return Object.assign(new InvalidArgumentError(message), { cause });
+}

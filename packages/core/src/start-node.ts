@@ -1,0 +1,184 @@
+import { guardLogger } from './util/callbacks.js';
+import { checkObject, checkOptional, wrongType } from './util/check-arguments.js';
+import type { Clock, Random } from './clock.js';
+import { systemClock } from './clock.js';
+import { InvalidArgumentError } from './errors.js';
+import type { Logger } from './logger.js';
+import { internalsOf } from './node/internals.js';
+import type {
+  CallOptions,
+  NodeFor,
+  ProposeOptions,
+  RaftNode,
+  ReadOptions,
+  Session,
+  SubscribeOptions,
+} from './node/api.js';
+import { createNode } from './node/start/create-node.js';
+import type { RaftNodeOptions } from './node/options/options.js';
+import type { StateMachine } from './state-machine.js';
+import type { CallHandler, Transport } from './transport.js';
+import type { Address, NodeId } from './types.js';
+import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
+
+/** The node settings that {@link startNode} passes to a transport factory. */
+export interface TransportOptions {
+  readonly nodeId: NodeId;
+  readonly clusterId: string;
+  /** The address to listen on. */
+  readonly listen: Address;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Handles client requests. Present if the node has a `service`. */
+  readonly onCall?: CallHandler;
+}
+
+export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
+  RaftNodeOptions<Command, Result, Query, Answer>,
+  'transport'
+> {
+  /** A transport, or a factory such as `tcpTransport`. The node starts the transport and closes it on shutdown. */
+  readonly transport: Transport | ((options: TransportOptions) => Transport);
+  /** The address to listen on. Default: this node's address in `bootstrap`. */
+  readonly listen?: Address | undefined;
+  /**
+   * Creates the handler for requests from remote clients, such as `nodeService` of `@raft/service` or `kvService` of
+   * `@raft/kv`. It is called once, before the node starts. Default: the node serves no clients.
+   */
+  readonly service?: ((node: NoInfer<RaftNode<Command, Result, Query, Answer>>) => CallHandler) | undefined;
+}
+
+/** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
+export interface FunctionsNode<Commands, Queries> extends Omit<
+  RaftNode<FunctionCall<Commands>, unknown, FunctionCall<Queries>, unknown>,
+  'propose' | 'proposeMany' | 'read' | 'subscribe' | 'openSession'
+> {
+  /**
+   * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
+   * thrown value.
+   */
+  propose<Name extends keyof Commands>(
+    command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
+    options?: ProposeOptions,
+  ): Promise<FunctionResult<Commands, Name>>;
+  /** {@link RaftNode.proposeMany}. Each result has the type that its command's function returns. */
+  proposeMany<const Calls extends readonly FunctionCall<Commands>[]>(
+    commands: Calls,
+    options?: ProposeOptions,
+  ): Promise<{ -readonly [Position in keyof Calls]: FunctionResult<Commands, Calls[Position][0] & keyof Commands> }>;
+  /** {@link RaftNode.read} */
+  read<Name extends keyof Queries>(
+    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
+    options?: ReadOptions,
+  ): Promise<FunctionResult<Queries, Name>>;
+  /** {@link RaftNode.subscribe} */
+  subscribe<Name extends keyof Queries>(
+    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
+    listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
+    options?: SubscribeOptions,
+  ): () => void;
+  /** {@link RaftNode.openSession} */
+  openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;
+}
+
+export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Commands>, unknown>, 'propose'> {
+  propose<Name extends keyof Commands>(
+    command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
+    options?: CallOptions,
+  ): Promise<FunctionResult<Commands, Name>>;
+}
+
+/**
+ * Starts a node and its transport. Stopping the node also closes the transport, so use {@link createNode} if several
+ * groups share one.
+ *
+ * Throws the errors of {@link createNode}, {@link Transport.start} and {@link RaftNode.start}. Nothing is left running
+ * after a failure.
+ *
+ * @example
+ * ```ts
+ * import { startNode } from '@raft/core';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ * import { counter } from './counter.js'; // see defineStateMachine
+ *
+ * const node = await startNode({
+ *   id: '1',
+ *   bootstrap: { 1: '127.0.0.1:7001' },
+ *   storage: fileStorage({ directory: 'data/1' }),
+ *   transport: tcpTransport,
+ *   stateMachine: counter(),
+ * });
+ * await node.propose(['add', 5]);
+ * console.log(await node.read(['count']));
+ * await node.stop();
+ * ```
+ */
+export function startNode<Commands, Queries>(
+  options: StartNodeOptions<
+    FunctionCall<Commands>,
+    FunctionResult<Commands>,
+    FunctionCall<Queries>,
+    FunctionResult<Queries>
+  > & { readonly stateMachine: FunctionsStateMachine<Commands, Queries> },
+): Promise<FunctionsNode<Commands, Queries>>;
+export function startNode<Command, Result, Query, Answer, Machine = StateMachine<Command, Result, Query, Answer>>(
+  options: StartNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
+): Promise<NodeFor<Command, Result, Query, Answer, Machine>>;
+export async function startNode<Command, Result, Query, Answer>(
+  options: StartNodeOptions<Command, Result, Query, Answer>,
+): Promise<RaftNode<Command, Result, Query, Answer>> {
+  checkObject('options', options);
+  checkOptional('service', options.service ?? undefined, 'function');
+  checkOptional('listen', options.listen, 'string');
+  checkOptional('logger', options.logger ?? undefined, 'function');
+  const logger = guardLogger(options.logger);
+  // Bind the handler late, because the service needs the node and the node needs the transport. This is safe because no
+  // call arrives before the transport has started.
+  let handler: CallHandler | undefined;
+  const transport = transportOf(options, options.service && ((call) => handler?.(call)));
+  const node: RaftNode<Command, Result, Query, Answer> = createNode({ ...options, transport });
+  internalsOf(node)!.ownTransport();
+  try {
+    handler = options.service?.(node);
+    await transport.start();
+    await node.start();
+    return node;
+  } catch (error) {
+    await transport.close().catch((error: unknown) => {
+      logger('error', 'closing the transport failed', { event: 'close_failed', error });
+    });
+    throw error;
+  }
+}
+
+function transportOf<Command, Result, Query, Answer>(
+  options: StartNodeOptions<Command, Result, Query, Answer>,
+  onCall: CallHandler | undefined,
+): Transport {
+  const { transport: given } = options;
+  if (!given) throw wrongType('transport', 'a transport or a function that creates one', given);
+  if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
+  if (typeof given !== 'function' && given.serve === undefined) {
+    throw new InvalidArgumentError(
+      'cannot add a service to this transport object: set the transport option to a function that receives onCall and passes it to the new transport',
+    );
+  }
+  const transport = typeof given === 'function' ? given({ ...forTransport(options), onCall }) : given;
+  // Register the handler explicitly, because a factory may ignore the `onCall` option.
+  transport.serve?.(onCall);
+  return transport;
+}
+
+function forTransport<Command, Result, Query, Answer>(
+  options: StartNodeOptions<Command, Result, Query, Answer>,
+): TransportOptions {
+  const { id, clusterId = 'raft', bootstrap, listen = bootstrap?.[id] } = options;
+  if (listen === undefined)
+    throw new InvalidArgumentError(
+      `no listen address for node ${id}: set the listen option, or add the node's address to bootstrap`,
+    );
+  const { clock = systemClock(), random = Math.random } = options;
+  return { nodeId: id, clusterId, listen, logger: guardLogger(options.logger), clock, random };
+}
