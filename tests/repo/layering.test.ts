@@ -226,6 +226,20 @@ describe('layering', () => {
     expect(problems).toEqual(['packages/core/src/node: folder cycle reads → calls → reads']);
   });
 
+  it.each([
+    ['util/a.ts', 'node/b.ts'],
+    ['storage.ts', 'node/b.ts'],
+    ['node/a.ts', 'definitions/b.ts'],
+    ['definitions/versions/a.ts', 'definitions/tables/b.ts'],
+    ['definitions/alarms/a.ts', 'definitions/versions/b.ts'],
+    ['definitions/tables/a.ts', 'definitions/objects/b.ts'],
+  ])('rejects an import in the core from %s of %s', (...paths) => {
+    const [from, to] = paths.map((path) => `packages/core/src/${path}`) as [string, string];
+    const specifier = `./${posix.relative(posix.dirname(from), to).replace(/ts$/, 'js')}`;
+    const files = { [from]: `export type { B } from '${specifier}';`, [to]: 'export type B = 1;' };
+    expect(checkLayering(workspace(files))).toEqual([`${from}: may not import ${to}`]);
+  });
+
   it('rejects package cycles and dependencies on higher layers', () => {
     const problems = checkLayering(workspace({}, { 'packages/core': ['@raft/kv'], 'packages/kv': ['raft-server'] }));
     expect(problems).toContain('packages/core: core must have no dependencies, but package.json lists @raft/kv');

@@ -150,8 +150,15 @@ function checkNodeFolders(sources: ReadonlyMap<string, Source>): string[] {
 const coreLayers: readonly (readonly [from: RegExp, to: RegExp])[] = [
   [
     /^(util\/|serializer\/|(call-options|clock|errors|job|logger|messages|state-machine|storage|transport|types)\.ts$)/,
-    /^node\//,
+    /^(node|definitions)\//,
   ],
+  [/^node\//, /^definitions\//],
+  [/^definitions\/(keyed|alarms|versions)\//, /^definitions\/(single|objects|tables)\//],
+  [/^definitions\/(keyed|alarms)\//, /^definitions\/versions\//],
+  [/^definitions\/keyed\//, /^definitions\/alarms\//],
+  [/^definitions\/single\//, /^definitions\/(objects|tables)\//],
+  [/^definitions\/objects\//, /^definitions\/(single|tables)\//],
+  [/^definitions\/tables\//, /^definitions\/(single|objects)\//],
 ];
 
 function checkCoreLayers(sources: ReadonlyMap<string, Source>): string[] {

@@ -42,9 +42,14 @@ export interface Model {
   /** Rejects a call before it is encoded. */
   readonly checkArguments?: (name: string, args: readonly unknown[]) => void;
   readonly scopeOf?: (query: unknown) => Scope | undefined;
+  /** Converts the previous version's items into rows, in key order. Present for `defineTables`. */
+  readonly regroup?: (before: Model, model: Model, items: readonly Item[], guard: Guard) => readonly Item[];
   /** Returns a store with the initial state. */
   readonly open: (model: Model, owner: StoreOwner) => Store;
 }
+
+/** Runs a part of a migration, and names `what` if that throws. */
+export type Guard = <Result>(what: () => string, work: () => Result) => Result;
 
 export interface StoreOwner {
   readonly hosts: MachineHosts;

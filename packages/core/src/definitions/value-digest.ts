@@ -24,3 +24,9 @@ export function valueSource(format: Format, source: ValueSource): ValueSource {
       throw error;
     });
 }
+
+export async function hashOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = createHash();
+  for await (const chunk of chunks) hash.update(chunk);
+  return hash.digest('hex');
+}

@@ -2,7 +2,6 @@ import { requireSync } from '../../util/callbacks.js';
 import type { Format } from '../format.js';
 import type { AnyDefinition } from '../model.js';
 import { checkDeadline } from './deadline.js';
-import type { CommandContext } from '../versions/types.js';
 
 /** The command that the leader proposes when it believes that a deadline has passed. */
 export const ALARM = '$alarm';
@@ -14,7 +13,7 @@ export function withAlarm(definition: AnyDefinition, format: Format): AnyDefinit
   return {
     ...commands,
     // The condition makes a repeated or outdated proposal harmless.
-    [ALARM](this: CommandContext, state: unknown) {
+    [ALARM](this: { readonly now: number }, state: unknown) {
       if (deadlineOf(definition, format, state) <= this.now) requireSync(alarm.run.call(this, state), 'alarm.run');
     },
   };

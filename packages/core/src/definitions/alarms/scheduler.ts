@@ -7,7 +7,7 @@ import { describeThrown } from '../../util/thrown.js';
 import type { Item } from '../model.js';
 import { ALARM } from './command.js';
 import { AlarmSource } from './source.js';
-import type { VersionedState } from '../versions/state.js';
+import type { ActiveVersion } from './source.js';
 
 /** Changed objects are collected for at least this long, so that a busy object is looked at once for many commands. */
 const MIN_COLLECT_MS = 10;
@@ -40,7 +40,7 @@ interface Attempts {
 
 const NO_ATTEMPTS: Attempts = { runs: 0, overdueRuns: 0, hasThrown: false, mayHaveThrown: false };
 
-interface Alarm {
+interface ScheduledAlarm {
   readonly key: string;
   deadline: number;
   /** When to propose the command. Later than the deadline for a retry, and earlier if the deadline has been postponed. */
@@ -60,7 +60,7 @@ export interface Alarms {
 }
 
 /** Runs the alarms while the node leads. */
-export function attachAlarms(context: AlarmContext, state: VersionedState): Alarms {
+export function attachAlarms(context: AlarmContext, state: ActiveVersion): Alarms {
   const { changes } = state;
   let alarms: LeaderAlarms | undefined;
   let isLeader = false;
@@ -92,8 +92,8 @@ export function attachAlarms(context: AlarmContext, state: VersionedState): Alar
 class LeaderAlarms {
   readonly #context: AlarmContext;
   readonly #source: AlarmSource;
-  readonly #byKey = new Map<string, Alarm>();
-  readonly #heap = new Heap<Alarm>(
+  readonly #byKey = new Map<string, ScheduledAlarm>();
+  readonly #heap = new Heap<ScheduledAlarm>(
     (a, b) => a.dueAt < b.dueAt,
     (alarm, position) => (alarm.position = position),
   );
@@ -227,7 +227,7 @@ class LeaderAlarms {
     if (deadline === Infinity) return void this.#byKey.delete(key);
     if (attempts.hasThrown || attempts.runs >= STUCK_RUNS || attempts.overdueRuns >= RUNAWAY_RUNS)
       this.#failing.add(key);
-    const alarm: Alarm = { key, deadline, dueAt, attempts, position: undefined };
+    const alarm: ScheduledAlarm = { key, deadline, dueAt, attempts, position: undefined };
     this.#byKey.set(key, alarm);
     this.#heap.add(alarm);
   }
@@ -243,7 +243,7 @@ class LeaderAlarms {
     }
   }
 
-  async #run(alarm: Alarm, startedAt: number): Promise<void> {
+  async #run(alarm: ScheduledAlarm, startedAt: number): Promise<void> {
     const { clock, logger, node } = this.#context;
     const { attempts, key } = alarm;
     let outcome: Outcome = 'returned';
@@ -267,7 +267,11 @@ class LeaderAlarms {
     this.#reschedule(alarm, outcome, startedAt);
   }
 
-  #reschedule({ applied, attempts, deadline: previous, key }: Alarm, outcome: Outcome, startedAt: number): void {
+  #reschedule(
+    { applied, attempts, deadline: previous, key }: ScheduledAlarm,
+    outcome: Outcome,
+    startedAt: number,
+  ): void {
     const deadline = this.#deadlineOf(key);
     const now = this.#logTime() ?? startedAt;
     const hasThrown = outcome === 'threw';

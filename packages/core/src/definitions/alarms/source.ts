@@ -1,5 +1,6 @@
 import type { Clock } from '../../clock.js';
 import { CommandRejectedError } from '../../errors.js';
+import type { Changes } from '../../node/machine/changes.js';
 import type { LogTime } from '../../node/machine/log-time.js';
 import { requireSync } from '../../util/callbacks.js';
 import { keepCode } from '../../util/kept-code.js';
@@ -13,13 +14,22 @@ import { ALARM, deadlineOf } from './command.js';
 /** An alarm that drops one bad record with each throw gets this many runs on a copy to get past them. */
 const MAX_TRIAL_RUNS = 32;
 
+/** A switch or a restore replaces the first three. */
+export interface ActiveVersion {
+  readonly version: number;
+  readonly model: Model;
+  readonly store: Store;
+  readonly time: LogTime;
+  readonly changes: Changes;
+}
+
 /** The state of one version, as the alarms of one leader see it. */
 export class AlarmSource {
   readonly #model: Model;
   readonly #store: Store;
   readonly #time: LogTime;
 
-  constructor({ model, store, time }: { readonly model: Model; readonly store: Store; readonly time: LogTime }) {
+  constructor({ model, store, time }: ActiveVersion) {
     this.#time = time;
     this.#model = model;
     this.#store = store;

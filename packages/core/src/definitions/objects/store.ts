@@ -3,12 +3,11 @@ import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import type { Scope } from '../../node/machine/changes.js';
 import type { PauseLimit, ValueDigest } from '../../node/machine/digest-source.js';
 import { finish } from '../../serializer/slices.js';
-import { createHash } from '../../node/snapshots/digests/hash.js';
 import { digestOf, runCommand, runQuery } from '../calls.js';
 import { addMissingFields, fieldsOf, missingFields } from '../definition.js';
 import { copyAnyState, copyState } from '../format.js';
 import type { Model, Store, StoreOwner } from '../model.js';
-import { hashValues, valueSource } from '../value-digest.js';
+import { hashOf, hashValues, valueSource } from '../value-digest.js';
 import { ALARM } from '../alarms/command.js';
 import { readObjects, writeObjects } from '../keyed/snapshot.js';
 import { LazyRow, SortedMap } from '../keyed/sorted-map.js';
@@ -147,12 +146,6 @@ function listKeys<State>(table: SortedMap<State>, options: ObjectKeysOptions = {
   checkOptional('after', after, 'string');
   const keys = table.keys(after, checkInteger('limit', limit, 1, MAX_PAGE_KEYS) + 1);
   return keys.length > limit ? { keys: keys.slice(0, limit), next: keys[limit - 1]! } : { keys };
-}
-
-export async function hashOf(chunks: AsyncIterable<Uint8Array>): Promise<string> {
-  const hash = createHash();
-  for await (const chunk of chunks) hash.update(chunk);
-  return hash.digest('hex');
 }
 
 function asBytes(value: string | Uint8Array): Uint8Array {

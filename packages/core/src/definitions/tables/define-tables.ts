@@ -10,7 +10,9 @@ import type { StateFunctions, StateMachineFactory } from '../types.js';
 import { ALARM } from '../alarms/command.js';
 import { chainBefore } from '../versions/chain.js';
 import type { CommandContext } from '../versions/types.js';
-import { keyOf, rowFormatOf } from './rows.js';
+import { keyOf } from '../keyed/row-ids.js';
+import { migrateToTables } from './migration.js';
+import { rowFormatOf } from './rows.js';
 import { Schema } from './schema.js';
 import type { RowFunction, TableSchema } from './schema.js';
 import { openTableStore } from './store.js';
@@ -82,7 +84,10 @@ export function defineTables(given: object): () => unknown {
   checkInteger('version', definition.version, 1, MAX_SECOND_VERSION);
   for (const [name, value] of Object.entries({ tables, alarms, migrate })) checkObject(name, value);
   checkDefinition(definition);
-  const before = chainBefore(definition).at(-1);
+  const chain = chainBefore(definition);
+  // A `previous` from an earlier release of this package has no `regroup`, and its migrations would be skipped.
+  for (const model of chain) if (model.schema && !model.regroup) Object.assign(model, { regroup: migrateToTables });
+  const before = chain.at(-1);
   checkAlarms(alarms, tables);
   checkMigrations(migrate, tables, before);
 
@@ -102,6 +107,7 @@ export function defineTables(given: object): () => unknown {
     droppedIfEmpty: Object.keys(migrate).filter((name) => migrate[name] === 'dropIfEmpty'),
     commands: { ...definition.commands, ...(hasAlarms && { [ALARM]: alarmCommand(schema) }) },
     queries: definition.queries,
+    regroup: migrateToTables,
     open: openTableStore,
   }));
 }

@@ -7,7 +7,7 @@ import { IndexEntries } from './index-entries.js';
 import { firstPartOf, justAfter, keyIn } from './positions.js';
 import { boundsOf, scopeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, nameOf } from './rows.js';
+import { idOf, nameOf } from '../keyed/row-ids.js';
 import type { IndexSchema, Schema, TableSchema } from './schema.js';
 import { requireStackSpace } from './stack.js';
 

@@ -3,14 +3,11 @@ import { requireSync } from '../../util/callbacks.js';
 import { checkObject } from '../../util/check-arguments.js';
 import { copyAnyState } from '../format.js';
 import { LazyRow } from '../keyed/sorted-map.js';
-import type { Item, Model } from '../model.js';
+import type { Guard, Item, Model } from '../model.js';
 import { itemsOf } from '../keyed/pairs.js';
 import { boundsOf } from './range.js';
-import { idOf, keyOf, nameOf } from './rows.js';
+import { idOf, keyOf, nameOf } from '../keyed/row-ids.js';
 import type { Schema, TableSchema } from './schema.js';
-
-/** Runs a part of a migration, and names `what` if that throws. */
-export type Guard = <Result>(what: () => string, work: () => Result) => Result;
 
 /** Returns the rows that `items` of the previous version become, in order. Each row is converted on first use. */
 export function migrateToTables(before: Model, model: Model, items: readonly Item[], guard: Guard): Item[] {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { checkInteger, checkObject, checkOptional } from '../../util/check-arguments.js';
 import { decodeCursor, encodePart, encodeParts, justAfter, LAST } from './positions.js';
-import { idOf } from './rows.js';
+import { idOf } from '../keyed/row-ids.js';
 import type { IndexSchema, TableSchema } from './schema.js';
 import type { ListOptions } from './types.js';
 

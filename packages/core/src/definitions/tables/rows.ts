@@ -6,21 +6,14 @@ import { wrongType } from '../../util/check-arguments.js';
 import { describeThrown } from '../../util/thrown.js';
 import { copyState } from '../format.js';
 import type { Format } from '../format.js';
+import { nameOf } from '../keyed/row-ids.js';
 import { childrenOf, equals } from './compare.js';
 import { requireStackSpace } from './stack.js';
 
-// The rows of all tables share one key space, in which a row's id is `table/key`. A stored row never changes, and the
-// application's code only ever gets copies.
+// A stored row never changes, and the application's code only ever gets copies.
 
 /** A stack overflow would reject a deeper row on some members and not on others. */
 const MAX_DEPTH = 100;
-
-/** Unlike `+`, `join` creates a flat string, which V8 compares faster. */
-export const idOf = (table: string, key: string): string => [table, key].join('/');
-export const tableOf = (id: string): string => id.slice(0, Math.max(0, id.indexOf('/')));
-export const keyOf = (id: string): string => id.slice(id.indexOf('/') + 1);
-/** Names a row in an error. */
-export const nameOf = (id: string): string => `${tableOf(id)}[${JSON.stringify(keyOf(id))}]`;
 
 export interface RowFormat {
   /** Returns the copy to store, which equals what a snapshot would restore. Throws if there is none. */

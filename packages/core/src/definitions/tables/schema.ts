@@ -3,7 +3,7 @@ import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
 import { checkDeadline } from '../alarms/deadline.js';
 import { positionOf } from './positions.js';
-import { keyOf, nameOf, tableOf } from './rows.js';
+import { keyOf, nameOf, tableOf } from '../keyed/row-ids.js';
 import type { RowFormat } from './rows.js';
 import { requireStackSpace } from './stack.js';
 

@@ -7,7 +7,7 @@ import { realTime } from '../../util/real-time.js';
 import type { Model } from '../model.js';
 import { ALARM } from '../alarms/command.js';
 import type { Write } from './indexed-rows.js';
-import { nameOf } from './rows.js';
+import { nameOf } from '../keyed/row-ids.js';
 
 // A table command has no effect until its writes are stored. So it can run twice on the same state, which reveals a
 // command that uses a random number or the clock. Members check different calls, so only a warning may come of it.

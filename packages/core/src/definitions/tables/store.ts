@@ -4,12 +4,12 @@ import { requireSync } from '../../util/callbacks.js';
 import { runCommand, runQuery } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { readObjects, writeObjects } from '../keyed/snapshot.js';
-import { hashOf } from '../objects/store.js';
 import { SortedMap } from '../keyed/sorted-map.js';
 import type { Model, Store, StoreOwner } from '../model.js';
+import { hashOf } from '../value-digest.js';
 import { IndexedRows } from './indexed-rows.js';
 import type { Rows, Write } from './indexed-rows.js';
-import { nameOf, tableOf } from './rows.js';
+import { nameOf, tableOf } from '../keyed/row-ids.js';
 import { SecondRuns } from './second-run.js';
 import type { Outcome } from './second-run.js';
 import { Transaction } from './transaction.js';
@@ -134,10 +134,13 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     // All members store copies, so equal rows never differ in what they share.
     valueDigest: undefined,
     pause: () => undefined,
-    get: (id) => contents.get(id) && contents.rows.get(id),
+    get(id) {
+      const item = contents.rows.get(id);
+      return item?.state && item;
+    },
     items: () => contents.rows,
     async copy(id) {
-      const row = contents.get(id);
+      const row = contents.rows.get(id)?.state;
       return row && schema.rows.copy(row);
     },
     close: () => contents.close(),

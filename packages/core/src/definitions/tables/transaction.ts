@@ -8,7 +8,7 @@ import { LostChanges } from './lost-changes.js';
 import { encodeCursor, justAfter } from './positions.js';
 import { rangeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, keyOf } from './rows.js';
+import { idOf, keyOf } from '../keyed/row-ids.js';
 import type { TableSchema } from './schema.js';
 import type { ListOptions, Page } from './types.js';
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { SortedPages } from '../keyed/sorted-pages.js';
 import type { Model, Store } from '../model.js';
-import { idOf } from '../tables/rows.js';
+import { idOf } from '../keyed/row-ids.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
 

@@ -7,9 +7,7 @@ import { requireSync } from '../../util/callbacks.js';
 import { describeThrown } from '../../util/thrown.js';
 import { copyAnyState, copyInSlices, copyState } from '../format.js';
 import { SortedPages } from '../keyed/sorted-pages.js';
-import type { Item, KeptIndexes, Migration, Model, Store } from '../model.js';
-import { migrateToTables } from '../tables/migration.js';
-import type { Guard } from '../tables/migration.js';
+import type { Guard, Item, KeptIndexes, Migration, Model, Store } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
 import { checkDrops } from './drops.js';
@@ -48,7 +46,7 @@ function regroupAll(before: Model, model: Model, items: SortedPages<Item>): Sort
 
 /** Returns the items under the keys that they have in `model`, in key order. */
 function regroup(before: Model, model: Model, items: readonly Item[], advice: string): readonly Item[] {
-  if (model.schema !== undefined) return migrateToTables(before, model, items, guardOf(model, advice));
+  if (model.regroup !== undefined) return model.regroup(before, model, items, guardOf(model, advice));
   return model.isKeyed && !before.isKeyed ? split(model, items[0]!.state, advice) : items;
 }
 

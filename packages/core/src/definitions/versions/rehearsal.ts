@@ -3,7 +3,7 @@ import type { MigrationDigest } from '../../node/machine/versions.js';
 import { hashText } from '../../serializer/fingerprint.js';
 import type { Item, KeptIndexes, Store } from '../model.js';
 import { pacer } from '../../util/pacer.js';
-import { tableOf } from '../tables/rows.js';
+import { tableOf } from '../keyed/row-ids.js';
 import type { Chain } from './chain.js';
 import { tablesToEmpty } from './drops.js';
 import { IndexComparison } from './index-comparison.js';
