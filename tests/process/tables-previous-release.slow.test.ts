@@ -133,17 +133,13 @@ function startMember(core: Core, api: Api, codec: CodecName) {
       return `${await outcomeOf(() => call(kind, key, all))} after ${seen.join('\n')}`;
     },
     digests: async () => [await machine.digest?.(), await valueDigest?.()],
-    rehearse: () => versions!.digestMigration!(nextVersion(), () => false),
+    rehearse: () => versions!.digestMigration(nextVersion(), () => false),
     switch: () => versions!.switchTo(nextVersion(), versions!.isUsed() ? 'migrate' : 'initial'),
   };
 }
 type Member = ReturnType<typeof startMember>;
 
-const step = <const Kind extends string>(
-  kind: Kind,
-  weight: number,
-  operations = fc.constant<Operation[]>([]) as typeof reads,
-) => ({
+const step = <const Kind extends string>(kind: Kind, weight: number, operations = fc.constant<Operation[]>([])) => ({
   weight,
   arbitrary: fc.record({ kind: fc.constant(kind), key: keys, operations }),
 });

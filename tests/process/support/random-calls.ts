@@ -104,7 +104,7 @@ function changeRow(found: Row, operation: ValueOf<typeof change>): Row {
 /** `last` keeps a cursor between calls. */
 export function runOnTables(db: Db, operation: Operation, last: { next?: string | undefined }): unknown {
   if (operation.kind === 'throw') throw new Error('from the command');
-  const rows = db[operation.table as keyof Db];
+  const rows = db[operation.table];
   switch (operation.kind) {
     case 'get':
       return rows.get(valueOf(operation.key));
