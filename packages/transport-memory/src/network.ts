@@ -140,7 +140,7 @@ export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork
     for (const [pair, [a, b]] of after) if (!before.has(pair)) hub.clock.defer(() => a.peerUp(b.nodeId));
   }
 
-  /** A cut drops the messages in flight. Those of a closed transport still arrive, and precede the report as in TCP. */
+  /** A cut drops the messages in flight. A closed transport's messages still arrive, and precede the report as in TCP. */
   function reportLoss(to: Endpoint, peer: Endpoint): void {
     const { nodeId } = peer;
     if (hub.endpoints.get(nodeId) === peer) return hub.clock.defer(() => to.peerDown(nodeId));

@@ -172,7 +172,7 @@ describe('a live leader whose connections are refused', () => {
   });
 });
 
-describe('a live leader stays in office', () => {
+describe('a live leader is not deposed', () => {
   async function expectNoElection(fault: () => Promise<void>, options?: ClusterOptions): Promise<void> {
     await nextHeartbeat(await start(undefined, options));
     const before = terms();

@@ -20,7 +20,7 @@ function migrate(row: Row): Row {
 }
 const second = after(first, 2, { migrate: { a: migrate } });
 
-/** One member without a node. Each row is a slice of its own, and background work continues only in `step`. */
+/** One member without a node. Each row takes a whole slice, and background work continues only in `step`. */
 function memberOf(release: object, rows = 5) {
   const state = new VersionedState(chainBefore({ previous: release } as never));
   const deferred: (() => void)[] = [];

@@ -79,7 +79,7 @@ export function callHandler(
       window.cancel(received);
     };
     call.oncancel = oncancel;
-    // A fetch makes room in the window, so it must not wait for room.
+    // A fetch frees space in the window, so it must not wait for space.
     if (!isOrdered || isFetch) return enqueue(received);
     window.prune(session);
     if (isPaced) window.admit(received);

@@ -92,7 +92,7 @@ export class AlarmSource {
       // Later runs see the changes of earlier ones, so their errors can mislead.
       first ??= result;
       if (runs === MAX_TRIAL_RUNS) throw keepCode(first, first.cause);
-      // Each run may scan a large state, and all of them together would cost the leader its office.
+      // Each run may scan a large state, and all of them together could cause an election.
       await pace();
     }
   }

@@ -291,7 +291,7 @@ export class IndexedRows {
    * Suppose that `migrate` trims names, and all names were already trimmed during the rehearsal. A command then stored ' Ann',
    * so the kept index has that row under ' Ann' instead of 'Ann'. Only the old row and the old function can tell where that entry
    * is. A command may also rename the row to 'Bea' after the switch, before this reaches it. That write finds no 'Ann' to
-   * delete, and adds 'Bea'. So this deletes the old version's position, and adds that of the row as it is now.
+   * delete, and adds 'Bea'. So this deletes the old version's position, and adds the position of the row as it is now.
    */
   #repairer(
     table: TableSchema,

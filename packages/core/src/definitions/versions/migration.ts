@@ -37,7 +37,7 @@ export function migrate(before: Model, from: Store, model: Model, to: Store, kep
   });
 }
 
-/** Even wrapping each of a million items could cost the leader its office. Unless their keys change, that can wait too. */
+/** Even wrapping each of a million items could cause an election. Unless their keys change, that can wait too. */
 function regroupAll(before: Model, model: Model, items: SortedPages<Item>): SortedPages<Item> {
   const convert = (some: readonly Item[]): readonly Item[] => regroup(before, model, some, AFTER_SWITCH);
   const isSplit = model.definition.split !== undefined;
