@@ -261,8 +261,8 @@ it('starts at most 64 subscriptions at a time, also after a failover', async () 
   const catchUp = lag('2');
   await set(1);
   network.isolate('1');
-  // The client also asks the lagging server for its status twice, because none of the requests gets a response.
-  expect((await cost(() => clock.advance(3000))).requests).toBe(64 + 2);
+  // The client also asks the lagging server for its status, because none of the requests gets a response.
+  expect((await cost(() => clock.advance(3000))).requests).toBe(64 + 1);
   catchUp();
   await set(2);
   await clock.until(() => calls === 300, 'the results after the failover');

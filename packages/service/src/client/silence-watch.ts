@@ -3,7 +3,8 @@ import type { Lifetime } from './lifetime.js';
 import type { ServerSearch } from './server-search.js';
 import type { Servers } from './servers.js';
 
-const maxDoublings = 3;
+/** A server that has passed a check is probably just slow, so its next check waits this many times as long. */
+const recheckFactor = 4;
 
 /** The attempts in flight at one server. */
 interface Waiting<Sent> {
@@ -13,8 +14,8 @@ interface Waiting<Sent> {
   calls: number;
   /** When the server began to owe a response. Undefined if it owes none. */
   since: number | undefined;
-  /** The checks that the server has passed since its last response. Each doubles the wait for the next. */
-  passed: number;
+  /** Whether the server has passed a check since its last response. */
+  isSlow: boolean;
   timer: Timer | undefined;
   check: AbortController | undefined;
 }
@@ -51,7 +52,7 @@ export class SilenceWatch<Sent> {
         attempts: new Set(),
         calls: 0,
         since: undefined,
-        passed: 0,
+        isSlow: false,
         timer: undefined,
         check: undefined,
       };
@@ -73,7 +74,7 @@ export class SilenceWatch<Sent> {
     if (!hasResponse) return;
     waiting.check?.abort();
     waiting.check = undefined;
-    waiting.passed = 0;
+    waiting.isSlow = false;
     waiting.since = this.#lifetime.clock.now();
     this.#schedule(waiting);
   }
@@ -83,7 +84,7 @@ export class SilenceWatch<Sent> {
     waiting.check?.abort();
     waiting.since = waiting.check = undefined;
     // The timer of a slow server would be too late for the next call.
-    if (!hasResponse || waiting.passed > 0) stop(waiting);
+    if (!hasResponse || waiting.isSlow) stop(waiting);
     if (waiting.attempts.size === 0 && waiting.timer === undefined) this.#waiting.delete(waiting.address);
   }
 
@@ -96,7 +97,7 @@ export class SilenceWatch<Sent> {
     const lifetime = this.#lifetime;
     const { since, timer, check } = waiting;
     if (since === undefined || timer !== undefined || check !== undefined || lifetime.isClosed) return;
-    const at = since + this.#search.silenceMs * 2 ** Math.min(waiting.passed, maxDoublings);
+    const at = since + this.#search.silenceMs * (waiting.isSlow ? recheckFactor : 1);
     if (at <= lifetime.clock.now()) return void this.#check(waiting);
     waiting.timer = lifetime.wakeAt(at, undefined, () => {
       waiting.timer = undefined;
@@ -115,7 +116,7 @@ export class SilenceWatch<Sent> {
       this.#waiting.delete(waiting.address);
       for (const sent of waiting.attempts) this.#release(sent);
     } else {
-      if (verdict === 'slow') waiting.passed++;
+      if (verdict === 'slow') waiting.isSlow = true;
       waiting.since = this.#lifetime.clock.now();
       this.#schedule(waiting);
     }

@@ -95,7 +95,7 @@ describe.each(worlds)('a client at a silent leader (%s)', (_, makeWorld) => {
     expect([write.code, servers.channels.map(({ address }) => address).join('')]).toEqual(['done', 'abcdei']);
   });
 
-  it('checks a slow server at increasing intervals, and sends nothing else', async () => {
+  it('checks a slow server only rarely, and sends nothing else', async () => {
     const { clock, client, servers } = await setUp();
     let delayMs = 190;
     servers.on(
@@ -118,7 +118,7 @@ describe.each(worlds)('a client at a silent leader (%s)', (_, makeWorld) => {
     await clock.advance(250);
     servers.on('a', silent);
     cluster.leaderId = 'b';
-    await clock.advance(600);
+    await clock.advance(1000);
     expect(write.code).toBe('done');
   });
 

@@ -52,7 +52,7 @@ describe.each(worlds)('connecting without sessions (%s)', (_, makeWorld) => {
     );
     const outcome = watch(client.propose('1'));
     await clock.advance(5000);
-    expect([outcome.code, servers.order, servers.channels.length]).toEqual(['done', 'a a a a', 1]);
+    expect([outcome.code, servers.order, servers.channels.length]).toEqual(['done', 'a a a a a', 1]);
   });
 
   it('does not resend a write if the channel has sent it while reporting no connection', async () => {
