@@ -95,7 +95,8 @@ export class SessionKeeper {
   #scheduleKeepAlive(session: SessionWindow): void {
     const { clock, keepAliveMs, timeoutMs } = this.#options;
     this.#timer = clock.setTimer(this.#usedAt + keepAliveMs, () => {
-      const isIdle = clock.now() - this.#usedAt >= keepAliveMs;
+      // Use the same sum as the timer. A difference can round to just below the interval, and rearm it for the same time.
+      const isIdle = clock.now() >= this.#usedAt + keepAliveMs;
       if (isIdle) this.used();
       this.#scheduleKeepAlive(session);
       if (!isIdle) return;

@@ -333,3 +333,27 @@ describe("a follower's wait for its leader", () => {
     expect(started).toEqual(['a', 'c', 'd']);
   });
 });
+
+describe('the session keeper', () => {
+  it('sends a keep-alive when its timer fires, even if the elapsed time rounds to less than the interval', async () => {
+    const [startMs, keepAliveMs] = [5536.4, 60_000];
+    expect(startMs + keepAliveMs - startMs).toBeLessThan(keepAliveMs);
+    const clock = virtualClock({ startMs });
+    const times = new Set<number>();
+    const setTimer = (at: number, task: () => void) => {
+      if (times.has(at)) throw new Error('the timer was set for the same time again');
+      times.add(at);
+      return clock.setTimer(at, task);
+    };
+    const sent: string[] = [];
+    const options = { clock: { ...clock, setTimer }, keepAliveMs, timeoutMs: 1000, fillsGaps: false };
+    const keeper = new SessionKeeper(options, async ({ type }) => {
+      sent.push(type);
+      return { type: 'openSession', id: 1 };
+    });
+    const stage = new SessionStage(keeper, new Lifetime(clock), neighbors().links, new MissingCluster(clock, () => 0));
+    stage.send(callOf('a'));
+    await clock.advance(keepAliveMs);
+    expect(sent).toEqual(['openSession', 'keepSession']);
+  });
+});
