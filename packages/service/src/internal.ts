@@ -9,6 +9,7 @@ export { LongPolls } from './client/long-polls.js';
 export type { LongPoll } from './client/long-polls.js';
 export { checkCall, clientOptionNames } from './client/options.js';
 export type { Answer, PreparedRequest, Protocol, SeenIndexes } from './client/request.js';
+export { withWholeTimeout } from './client/send-limits.js';
 export { detached } from './detached.js';
 export { HistoryChangedError, resultLost } from './errors.js';
 export { callHandler } from './server/call-handler.js';

@@ -142,6 +142,9 @@ class SharedBackend implements Backend {
       try {
         if (this.#role !== undefined) return await this.#role.ready(leftMs, signal);
       } catch (error) {
+        // The host knows only the time that was left, and a guest receives only the message.
+        if (error instanceof TimeoutError)
+          error.message = error.message.replace(`after ${leftMs} ms`, `after ${timeoutMs} ms`);
         const isInterrupted = error instanceof ChannelError || (error as RaftError).code === 'RAFT_NODE_STOPPED';
         if (!isInterrupted) throw error;
       }

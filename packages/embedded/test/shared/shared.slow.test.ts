@@ -1,13 +1,14 @@
 import { chmodSync, existsSync, linkSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { defineStateMachine } from '@raft/core';
+import { ChannelError, defineStateMachine, TimeoutError } from '@raft/core';
 import type { JobContext } from '@raft/core';
 import { socketConnector } from '@raft/transport-tcp/internal';
-import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../../tests/support/stall-free-clock.js';
 import { joinCluster } from '../../src/index.js';
 import type { JoinOptions, SharedCluster } from '../../src/index.js';
+import { Guest } from '../../src/shared/guest.js';
 import { MeetingPoint } from '../../src/shared/meeting-point.js';
 import { aborted } from '../../../../tests/support/jobs.js';
 import { clusterToken, freePeers, start, temporaryDirectory } from '../support.js';
@@ -361,4 +362,16 @@ it('names the option when the directory or the port is in use', async () => {
     code: 'RAFT_STORAGE_IN_USE',
     message,
   });
+});
+
+it('names the whole timeout if ready() was interrupted by a takeover', async () => {
+  const { worker } = await machine();
+  await worker('host');
+  const guest = await worker('guest');
+  const ready = vi
+    .spyOn(Guest.prototype, 'ready')
+    .mockRejectedValueOnce(new ChannelError('RAFT_CHANNEL_LOST', 'the host has exited', 'no'))
+    .mockImplementationOnce((leftMs) => Promise.reject(new TimeoutError(`not ready after ${leftMs} ms: no leader`)));
+  onTestFinished(() => ready.mockRestore());
+  await expect(guest.ready({ timeoutMs: 60_000 })).rejects.toThrow('not ready after 60000 ms: no leader');
 });

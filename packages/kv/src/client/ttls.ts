@@ -7,6 +7,7 @@ import {
   protoCommand,
   protoRequest,
   readLevelToProto,
+  withWholeTimeout,
 } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import type { ExpireResult } from '../types.js';
@@ -123,7 +124,11 @@ export class Ttls {
       const now = options.clock.now();
       this.#fallbackUntil = now + fallbackMs;
       // Not awaited, because the writes of other keys may resume as soon as this key is reserved.
-      fallback = this.#fallback.expire(key, ttlMs, { ...limits, timeoutMs: Math.max(1, Math.ceil(deadline - now)) });
+      fallback = this.#fallback
+        .expire(key, ttlMs, { ...limits, timeoutMs: Math.max(1, Math.ceil(deadline - now)) })
+        .catch((failure: unknown) => {
+          throw withWholeTimeout(failure, options.clock, deadline, limits.timeoutMs);
+        });
       if (isUncertain) fallback = fallback.catch(throwUncertain);
     } finally {
       order.resume();

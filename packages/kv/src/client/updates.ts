@@ -1,4 +1,5 @@
 import { type CallOptions, OverloadedError, TimeoutError } from '@raft/core';
+import { withWholeTimeout } from '@raft/service/internal';
 import type { KvDispatcher } from './kv-dispatcher.js';
 import { LinkedController, unlessAborted } from './signals.js';
 
@@ -65,13 +66,11 @@ export class Updates {
     const stop = new LinkedController(signal);
     const timer = clock.setTimer(deadline, () => stop.abort(undefined));
     let conflicts = 0;
-    const timeout = (): TimeoutError =>
-      new TimeoutError(
-        this.#dispatcher.missingCluster.explain(
-          `the ${this.#subject} was not applied within ${timeoutMs} ms (conflicts: ${conflicts})`,
-          timeoutMs,
-        ),
-      );
+    const timeout = (): TimeoutError => {
+      const outcome = `the ${this.#subject} was not applied (conflicts: ${conflicts})`;
+      const reason = this.#dispatcher.missingCluster.explain(outcome, timeoutMs);
+      return new TimeoutError(`timed out after ${timeoutMs} ms: ${reason}`, { reason });
+    };
     const context: Attempt = {
       limits() {
         const leftMs = Math.ceil(deadline - clock.now());
@@ -90,6 +89,8 @@ export class Updates {
         if (result !== undefined) return result;
         await this.#dispatcher.pause(random() * Math.min(2 ** ++conflicts, maxBackoffMs), stop.signal);
       }
+    } catch (error) {
+      throw withWholeTimeout(error, clock, deadline, timeoutMs);
     } finally {
       timer.cancel();
       stop.unlink();

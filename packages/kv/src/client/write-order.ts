@@ -1,6 +1,6 @@
 import { type CallOptions, onAbort, OverloadedError, TimeoutError } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
-import type { Answer, Command, Dispatcher } from '@raft/service/internal';
+import { type Answer, type Command, type Dispatcher, withWholeTimeout } from '@raft/service/internal';
 import { type Bytes, toBinary, toBytes } from '../bytes.js';
 import { abortedError } from './signals.js';
 
@@ -79,8 +79,13 @@ export class WriteOrder {
     if (this.#waiting.size >= maxInFlight)
       throw new OverloadedError(`too many writes are waiting for expire() (maxInFlight is ${maxInFlight})`);
     const deadline = clock.now() + timeoutMs;
-    const sendNow = async (): Promise<Result> =>
-      send({ signal, timeoutMs: Math.max(1, Math.ceil(deadline - clock.now())) });
+    const sendNow = async (): Promise<Result> => {
+      try {
+        return await send({ signal, timeoutMs: Math.max(1, Math.ceil(deadline - clock.now())) });
+      } catch (error) {
+        throw withWholeTimeout(error, clock, deadline, timeoutMs);
+      }
+    };
     return new Promise((resolve, reject) => {
       const leave = (): void => {
         this.#waiting.delete(write);

@@ -2,7 +2,7 @@
 // a new field of a set or delete request.
 import { type CallOptions, InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
 import { checkInteger, checkType } from '@raft/core/internal';
-import type { Dispatcher } from '@raft/service/internal';
+import { type Dispatcher, withWholeTimeout } from '@raft/service/internal';
 import type { Bytes } from '../bytes.js';
 import type { DeleteResult, KvValue, OperationResult, SetResult } from '../types.js';
 import type { KeyValueResponse } from '../wire/response.js';
@@ -123,8 +123,9 @@ export async function increment(
       { signal, timeoutMs: Math.max(1, Math.ceil(timeoutMs - (clock.now() - startedAt))) },
     );
     return second.succeeded ? { value, revision: second.revision, remainingMs: ttlMs } : { value, revision };
-  } catch (error) {
+  } catch (failure) {
     // The increment was applied, so a caller that retried after an error would count twice.
+    const error = withWholeTimeout(failure, clock, startedAt + timeoutMs, timeoutMs);
     const message = `could not set the TTL of a counter; its next increment will try again: ${String(error)}`;
     logger('warn', message, { event: 'counter_ttl_failed', error });
     return { value, revision };

@@ -1,7 +1,8 @@
-import { AbortedError, type RaftError, TimeoutError } from '@raft/core';
+import { AbortedError, type RaftError } from '@raft/core';
 import type { Dispatcher } from './dispatcher.js';
 import { LinkedController } from './linked-controller.js';
 import type { Answer, PreparedRequest } from './request.js';
+import { withWholeTimeout } from './send-limits.js';
 
 export interface LongPoll<Type extends string> {
   /** Builds the request, which the server holds for at most `waitMs`. */
@@ -59,10 +60,7 @@ export class LongPolls<Own extends Answer> {
         return response as Own & { readonly type: Type };
       }
     } catch (error) {
-      if (!(error instanceof TimeoutError) || error.reason === undefined) throw error;
-      // The last call had only the remaining time, which its message would name.
-      const { reason, cause } = error;
-      throw new TimeoutError(`timed out after ${poll.timeoutMs} ms: ${reason}`, { reason, cause });
+      throw withWholeTimeout(error, this.#dispatcher.options.clock, deadline, poll.timeoutMs);
     }
   }
 
