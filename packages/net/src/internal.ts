@@ -39,7 +39,7 @@ export type { CertificateList, Chain, Link } from './security/certificate-chain.
 export { ExpiryWarning, firstToExpire } from './security/certificate-expiry.js';
 export { readUsages } from './security/certificate-usages.js';
 export { validateCertificate } from './security/tls.js';
-export { TlsIdentity } from './security/tls-identity.js';
+export { minTlsVersion, TlsIdentity } from './security/tls-identity.js';
 export { Admission, remoteName } from './server/admission.js';
 export { authorization, bearerToken, ConnectedCaller } from './server/connected-caller.js';
 export { IdleClients } from './server/idle-clients.js';

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { connect, createServer } from 'node:tls';
+import nodeTls, { connect, createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import { tlsForDiscovery, TlsIdentity } from '@raft/net/internal';
 import type { MutualTls } from '@raft/net';
@@ -122,4 +122,25 @@ test('warns that it ignores a revocation list', () => {
   const messages: string[] = [];
   void new TlsIdentity({ crl: 'list' } as never, (_, message) => void messages.push(message), 'client');
   expect(messages).toEqual(['ignoring tls.crl, which is not supported']);
+});
+
+test.each(['TLSv1.1', '1.3'])(
+  'warns of minVersion %s, and requires TLS 1.2 even if the default is lower',
+  (minVersion) => {
+    const previous = nodeTls.DEFAULT_MIN_VERSION;
+    nodeTls.DEFAULT_MIN_VERSION = 'TLSv1';
+    onTestFinished(() => void (nodeTls.DEFAULT_MIN_VERSION = previous));
+    const messages: string[] = [];
+    const identity = new TlsIdentity({ minVersion }, (_, message) => void messages.push(message), 'client');
+    expect(identity.material.options.minVersion).toBe('TLSv1.2');
+    expect(messages).toEqual(['ignoring tls.minVersion, which must be "TLSv1.2" or "TLSv1.3"']);
+  },
+);
+
+test('keeps minVersion when the certificates are rotated', () => {
+  const tls = { ...valid, minVersion: 'TLSv1.3' };
+  const identity = new TlsIdentity(tls, () => {});
+  const renewed = makeAuthority('new').issue('1');
+  Object.assign(tls, renewed);
+  expect(identity.material.options).toMatchObject({ cert: Buffer.from(renewed.cert), minVersion: 'TLSv1.3' });
 });

@@ -56,13 +56,15 @@ export function startNode(
   if (existsSync(logFile)) renameSync(logFile, `${logFile}.1`);
   const socket = newStopSocket();
   const program = options.detach && socket === undefined ? [serverProgram] : [clusterProgram, supervisedCommand];
+  // Other flags of Node.js, such as --inspect, are meant for this process only.
+  const nodeFlags = process.execArgv.filter((flag) => flag === '--tls-min-v1.3');
   const log = openSync(logFile, 'a');
   try {
     // Run the server in a separate session, so that Ctrl-C reaches only this process, which then stops the server. The
     // server's stdin closes when this process exits for any reason, which prevents orphaned servers.
     const child = spawn(
       process.execPath,
-      [...program, ...serverArguments(node, state, options), ...tlsArguments(tls)],
+      [...nodeFlags, ...program, ...serverArguments(node, state, options), ...tlsArguments(tls)],
       {
         detached: true,
         windowsHide: true,

@@ -8,6 +8,7 @@ import {
   firstToExpire,
   isAnchor,
   isSelfIssued,
+  minTlsVersion,
   readUsages,
   validateCertificate,
 } from '@raft/net/internal';
@@ -74,7 +75,7 @@ export async function predictRejection(
   if (chain === undefined || !usages.includes('serverAuth')) return undefined;
   // Before version 1.5, Bun cannot run the server side of a handshake on a stream.
   if (/^1\.[0-4]\./.test(process.versions['bun'] ?? '')) return describeChain(chain, ca, usages);
-  const options: SecureContextOptions = { ...pem, minVersion: 'TLSv1.2' };
+  const options: SecureContextOptions = { ...pem, minVersion: minTlsVersion() };
   const code = await handshakeWithSelf(options, usages.includes('clientAuth'));
   if (code === undefined) return undefined;
   const failure = `${chain[0].title} fails verification${ca === undefined ? " with the system's root CAs" : ''}`;

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
-import type { TLSSocket } from 'node:tls';
+import type { SecureVersion, TLSSocket } from 'node:tls';
 import { realTime } from '@raft/core/internal';
 import type { ThrottledLog } from '../log/throttled-log.js';
 import type { TlsIdentity } from './tls-identity.js';
@@ -50,7 +50,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
     const below = Reflect.get(socket, '_parent') as Socket;
     // Do not log clients that connect only to check whether the port is open.
     const isProbe = below.bytesRead === 0 && error.code === 'ECONNRESET';
-    if (!isProbe) refused(below, describeFailure(error, socket));
+    if (!isProbe) refused(below, describeFailure(error, socket, material.options.minVersion));
     socket.destroy();
   });
   const secure = (socket: Socket): void => {
@@ -97,15 +97,19 @@ const rejections: Readonly<Record<string, string>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it sent no certificate',
   ERR_SSL_WRONG_VERSION_NUMBER: 'it is not using TLS',
   ERR_SSL_HTTP_REQUEST: 'it is not using TLS',
-  ERR_SSL_UNSUPPORTED_PROTOCOL: 'it does not support TLS 1.2 or later',
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: "it does not trust this server's certificate",
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: "it does not trust this server's certificate",
   ECONNRESET: "it closed the connection during the handshake; it may not trust this server's certificate",
 };
 
-function describeFailure(error: NodeJS.ErrnoException, { authorizationError }: TLSSocket): string {
+function describeFailure(
+  error: NodeJS.ErrnoException,
+  { authorizationError }: TLSSocket,
+  minVersion?: SecureVersion,
+): string {
   const why = (authorizationError as unknown as string | null) ?? undefined;
   const code = why ?? error.code ?? '';
+  if (code === 'ERR_SSL_UNSUPPORTED_PROTOCOL') return `it does not support ${minVersion?.replace('v', ' ')} or later`;
   return (
     rejections[code] ?? (why === undefined ? error.message : `its certificate is not signed by a trusted CA (${why})`)
   );

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { checkServerIdentity, createSecureContext } from 'node:tls';
-import type { ConnectionOptions, SecureContext, SecureContextOptions } from 'node:tls';
+import nodeTls, { checkServerIdentity, createSecureContext } from 'node:tls';
+import type { ConnectionOptions, SecureContext, SecureContextOptions, SecureVersion } from 'node:tls';
 import { isDeepStrictEqual, types } from 'node:util';
 import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
@@ -18,8 +18,17 @@ export interface TlsMaterial {
 type Pem = Pick<TlsConfig, 'ca' | 'cert' | 'key'>;
 const parts = ['ca', 'cert', 'key'] as const;
 /** Options of Node.js that restrict who can connect, so ignoring them silently would be unsafe. */
-const unsupported = ['crl', 'ciphers', 'minVersion', 'checkServerIdentity'];
+const unsupported = ['crl', 'ciphers', 'checkServerIdentity'];
 type ServerCheck = typeof checkServerIdentity;
+
+/**
+ * Returns the stricter of `requested` and the default of Node.js, which `--tls-min-v1.3` raises. It is never below
+ * TLS 1.2, although other flags lower that default.
+ */
+export function minTlsVersion(requested?: string): SecureVersion {
+  // A named import would miss an application's assignment to the default.
+  return requested === 'TLSv1.3' || nodeTls.DEFAULT_MIN_VERSION === 'TLSv1.3' ? 'TLSv1.3' : 'TLSv1.2';
+}
 
 /** Holds this side's TLS credentials and verifies the other side's certificate. */
 export class TlsIdentity {
@@ -27,6 +36,7 @@ export class TlsIdentity {
   readonly requiresCertificate: boolean;
   readonly #tls: NamedTls;
   readonly #required: readonly (keyof Pem)[];
+  readonly #minVersion: SecureVersion;
   readonly #logger: Logger;
   #pem: Pem;
   #material: TlsMaterial;
@@ -43,9 +53,15 @@ export class TlsIdentity {
     this.#logger = guardLogger(logger);
     for (const name of unsupported.filter((one) => Reflect.get(tls, one) !== undefined))
       this.#logger('warn', `ignoring tls.${name}, which is not supported`, { event: 'option_ignored', name });
+    const { minVersion = 'TLSv1.2' } = tls;
+    if (minVersion !== 'TLSv1.2' && minVersion !== 'TLSv1.3') {
+      const message = 'ignoring tls.minVersion, which must be "TLSv1.2" or "TLSv1.3"';
+      this.#logger('warn', message, { event: 'option_ignored', name: 'minVersion' });
+    }
+    this.#minVersion = minTlsVersion(minVersion);
     this.#pem = read(tls);
     try {
-      this.#material = prepare(this.#pem, this.#required);
+      this.#material = prepare(this.#pem, this.#required, this.#minVersion);
     } catch (error) {
       throw new InvalidArgumentError(`invalid tls option: ${messageOf(error)}; ca, cert and key must be PEM-encoded`);
     }
@@ -60,7 +76,7 @@ export class TlsIdentity {
       if (isDeepStrictEqual(pem, this.#pem)) return this.#material;
       // Store the PEM before parsing it, so that invalid certificates are logged only once.
       this.#pem = pem;
-      this.#material = prepare(pem, this.#required);
+      this.#material = prepare(pem, this.#required, this.#minVersion);
     } catch (error) {
       this.#logger('error', `cannot load the new certificates, keeping the previous ones: ${messageOf(error)}`, {
         event: 'tls_reload_failed',
@@ -121,7 +137,7 @@ export class TlsIdentity {
 const read = ({ ca, cert, key }: TlsConfig): Pem => ({ ca: Array.isArray(ca) ? [...ca] : ca, cert, key });
 
 /** Checks `required` on every rotation too: a server that lost its `ca` would accept certificates from public CAs. */
-function prepare(pem: Pem, required: readonly (keyof Pem)[]): TlsMaterial {
+function prepare(pem: Pem, required: readonly (keyof Pem)[], minVersion: SecureVersion): TlsMaterial {
   const { ca, cert, key } = pem;
   const isPaired = (cert === undefined) === (key === undefined);
   const missing = (isPaired ? required : (['cert', 'key'] as const)).find((part) => pem[part] === undefined);
@@ -129,8 +145,7 @@ function prepare(pem: Pem, required: readonly (keyof Pem)[]): TlsMaterial {
   const options: SecureContextOptions = {
     ...(ca !== undefined && { ca: caBytes(ca) }),
     ...(cert !== undefined && key !== undefined && { cert: toBuffer('cert', cert), key: keyBytes(key) }),
-    // Set explicitly, because a Node.js flag can lower the default.
-    minVersion: 'TLSv1.2',
+    minVersion,
   };
   return { options, context: createSecureContext(options) };
 }

@@ -18,6 +18,11 @@ export interface TlsConfig {
    * transport requires `clusterToken` and `isValidToken`. Connectors ignore it.
    */
   readonly clientAuth?: 'certificate' | 'token' | undefined;
+  /**
+   * The oldest protocol version to accept: `TLSv1.2`, the default, or `TLSv1.3`. With `node --tls-min-v1.3`, it is always
+   * `TLSv1.3`. Other values are ignored with a warning.
+   */
+  readonly minVersion?: string | undefined;
   /** The name expected in server certificates. Default: the host in the server's address. */
   readonly serverName?: string | undefined;
   /**
