@@ -25,7 +25,7 @@ export interface ConnectionLimits {
   readonly maxClientRequests?: number;
   /** Like `maxClientRequests`, but limits the total payload bytes. Default 16 MiB. */
   readonly maxClientRequestBytes?: number;
-  /** Time allowed to connect and complete the handshake. Default 3000. */
+  /** Time allowed for each step of a new connection: connecting, the TLS handshake and the hello. Default 3000. */
   readonly handshakeTimeoutMs?: number;
   /**
    * A peer connection is closed, and every group is notified, if nothing is received on it for this long. Idle

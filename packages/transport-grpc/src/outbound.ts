@@ -49,7 +49,7 @@ export class GrpcOutbound extends Outbound {
     const { host, port } = parseAddress(address);
     const probe = connect({ host, port, lookup: lookupHost });
     super(options, true);
-    this.#credentials = new OwnedCredentials(tls, { host, nodeId: hello.targetId });
+    this.#credentials = new OwnedCredentials(tls, { host, nodeId: hello.targetId }, () => this.onHandshakeStep());
     this.#probe = probe;
     probe.on('error', (error) => this.#close(socketEnd(error)));
     probe.once('connect', () => this.#open(hello.kind === 'peer' ? peerPath : callPath, metadata));
@@ -114,6 +114,7 @@ export class GrpcOutbound extends Outbound {
     const target = targetOf(this.#probe);
     this.#probe.destroy();
     if (this.state === 'closed') return;
+    this.onHandshakeStep();
     this.#client = new Client(target, this.#credentials, channelOptions(this.options, this.timeoutMs));
     const stream = this.#client.makeBidiStreamRequest<Uint8Array, Uint8Array>(path, asBuffer, (b) => b, metadata);
     this.#stream = stream;

@@ -20,6 +20,7 @@ type Target = Parameters<ChannelCredentials['_createSecureConnector']>[0];
 export class OwnedCredentials extends ChannelCredentials {
   readonly #identity: TlsIdentity | undefined;
   readonly #server: Server;
+  readonly #onStep: () => void;
   readonly #sockets = new Set<Socket>();
   /** The latest socket. */
   socket: Socket | undefined;
@@ -27,10 +28,12 @@ export class OwnedCredentials extends ChannelCredentials {
   error: Error | undefined;
   #destroyed = false;
 
-  constructor(identity: TlsIdentity | undefined, server: Server) {
+  /** `onStep` is called when a socket has connected, and when it has completed the TLS handshake. */
+  constructor(identity: TlsIdentity | undefined, server: Server, onStep: () => void) {
     super();
     this.#identity = identity;
     this.#server = server;
+    this.#onStep = onStep;
   }
 
   override _isSecure(): boolean {
@@ -51,6 +54,7 @@ export class OwnedCredentials extends ChannelCredentials {
         if (this.#destroyed) socket.destroy();
         this.#sockets.add(socket);
         this.socket = socket;
+        this.#onStep();
         return this.#identity === undefined
           ? { socket, secure: false }
           : { socket: await this.#secure(socket, this.#identity), secure: true };
@@ -72,7 +76,10 @@ export class OwnedCredentials extends ChannelCredentials {
     const { host, nodeId } = this.#server;
     const secure = connect({ socket, ALPNProtocols: ['h2'], ...identity.connectOptions(host, nodeId) });
     return new Promise((resolve, reject) => {
-      secure.once('secureConnect', () => resolve(secure));
+      secure.once('secureConnect', () => {
+        this.#onStep();
+        resolve(secure);
+      });
       secure
         .on('error', (error) => reject((this.error ??= error)))
         .once('close', () => reject(new Error('the connection was closed during the TLS handshake')));

@@ -27,6 +27,7 @@ export class TcpOutbound extends Outbound {
             : end,
         ),
     });
+    for (const step of ['connect', 'secureConnect']) socket.once(step, () => this.onHandshakeStep());
     socket.once(options.tls === undefined ? 'connect' : 'secureConnect', () =>
       this.#connection.write(FrameKind.hello, encodeHello(options.hello)),
     );

@@ -80,7 +80,7 @@ export const limitFlags: Readonly<Record<keyof ConnectionLimits, Flag<number | u
   ),
   handshakeTimeoutMs: duration(
     'handshake-timeout',
-    'Maximum time to complete a handshake',
+    'Maximum time for each handshake step',
     usually('3s', milliseconds),
   ),
   peerTimeoutMs: duration('peer-timeout', 'Maximum silence before a peer is unreachable', usually('3s', milliseconds)),

@@ -53,18 +53,16 @@ export abstract class Outbound {
   /** How long the other side may be silent, in milliseconds. */
   protected readonly timeoutMs: number;
   protected liveness: Liveness | undefined;
-  readonly #deadline: Timer;
+  #deadline: Timer;
   readonly #pingsWhenIdle: boolean;
   #failure: LinkEnd['failure'];
 
   constructor(options: DialOptions, pingsWhenIdle: boolean) {
-    const { clock, limits, hello } = options;
+    const { limits, hello } = options;
     this.options = options;
     this.timeoutMs = hello.kind === 'peer' ? limits.peerTimeoutMs : limits.silenceTimeoutMs;
     this.#pingsWhenIdle = pingsWhenIdle;
-    this.#deadline = clock.setTimer(clock.now() + limits.handshakeTimeoutMs, () =>
-      this.destroy(`no handshake within ${limits.handshakeTimeoutMs} ms`),
-    );
+    this.#deadline = this.#startDeadline();
   }
 
   /** Whether a large message is arriving. */
@@ -91,6 +89,24 @@ export abstract class Outbound {
   abstract finish(reason: string): void;
   /** Closes immediately. */
   abstract destroy(reason: string): void;
+
+  /**
+   * Restarts the handshake timeout after the other side has completed a step, such as accepting the connection. gRPC with
+   * TLS takes five round trips in all, so a single timeout would either fail on a slow link or be slow to detect a dead
+   * server. Received bytes do not count as a step, or a server could prolong the attempt forever.
+   */
+  protected onHandshakeStep(): void {
+    if (this.state !== 'handshake') return;
+    this.#deadline.cancel();
+    this.#deadline = this.#startDeadline();
+  }
+
+  #startDeadline(): Timer {
+    const { clock, limits } = this.options;
+    return clock.setTimer(clock.now() + limits.handshakeTimeoutMs, () =>
+      this.destroy(`no handshake within ${limits.handshakeTimeoutMs} ms`),
+    );
+  }
 
   protected onReply(reply: HelloReply): void {
     const { hello, clock, opened } = this.options;
