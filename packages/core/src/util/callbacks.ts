@@ -53,7 +53,7 @@ export function logFailure(logger: Logger, name: string): (error: unknown) => vo
   return (error) => logger('error', `${name} threw an error`, { event: 'callback_failed', error });
 }
 
-/** Mistakes in the application's state machine that can make replicas differ, stop or do nothing. */
+/** Misspelled options, and mistakes in the state machine that can make replicas differ, stop or do nothing. */
 const alwaysPrinted = new Set<unknown>([
   'alarm_failed',
   'alarm_missing',
@@ -67,12 +67,24 @@ const alwaysPrinted = new Set<unknown>([
   'replicas_differ',
   'rows_dropped',
   'state_machine_unprotected',
+  'unknown_option',
+]);
+
+/** Events whose `error` field may hold what the application's code threw, with no caller to receive it. */
+const printedWithError = new Set<unknown>([
+  'check_failed',
+  'job_failed',
+  'node_failed',
+  'query_failed',
+  'snapshot_failed',
+  'state_reset',
 ]);
 
 /** Without a logger, a bug in the application's own callback or commands would otherwise leave no trace. */
 const noLogger: Logger = (level, message, fields) => {
-  const event = fields?.['event'];
-  if (event === 'callback_failed') print('error', message, fields?.['error']);
+  const { event, error } = fields ?? {};
+  if (event === 'callback_failed') print('error', message, error);
+  else if (printedWithError.has(event) && error !== undefined) print(level, `${message} [${String(event)}]`, error);
   else if (alwaysPrinted.has(event)) print(level, `${message} [${String(event)}]`);
 };
 
