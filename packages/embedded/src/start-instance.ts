@@ -8,6 +8,7 @@ import {
   checkOptions,
   checkTimeout,
   guard,
+  guardLogger,
   isError,
   logFailure,
   MAX_TIMER_MS,
@@ -21,6 +22,7 @@ import { localKv } from './local-clients.js';
 import { resolveOptions } from './options.js';
 import type { JoinOptions } from './options.js';
 import { startBackend } from './start-backend.js';
+import { advisingThread } from './thread/blocked-warning.js';
 import type { StartingThread } from './thread/start-thread.js';
 import { finishesWithin } from './time-limit.js';
 
@@ -31,7 +33,7 @@ export async function startInstance(
   workingDirectory: string,
 ): Promise<SharedCluster> {
   const resolved = resolveOptions(given, workingDirectory);
-  const { logger } = resolved;
+  const logger = starting === undefined ? guardLogger(advisingThread(resolved.logger)) : resolved.logger;
   const owner = resolveOwner(given.owner);
   const { closeGraceMs = 5000, onFatal = rethrow, stateMachine: machine } = given;
   const stateMachine =
@@ -41,7 +43,7 @@ export async function startInstance(
   const options = { ...given, stateMachine };
   const appClient = stateMachine === undefined ? undefined : (await import('./app/client.js')).appClient(stateMachine);
   const thread = await starting?.join(resolved, owner);
-  const backend = thread ?? (await startBackend(options, resolved));
+  const backend = thread ?? (await startBackend(options, { ...resolved, logger }));
   const { id, node, connector, token } = backend;
   const kv = localKv(id, connector, token, logger, owner);
   clientParts.get(kv)!.leases.delegate = thread?.renewLease;

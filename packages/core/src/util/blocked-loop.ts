@@ -15,7 +15,7 @@ export function warnOfBlock(clock: Clock, logger: Logger, block: LoopBlock, lost
   if (logger === silent || block.from < (reportedUntil.get(clock) ?? Number.NEGATIVE_INFINITY)) return;
   reportedUntil.set(clock, block.to);
   const blockedMs = Math.floor(block.to - block.from);
-  const advice = 'raise ttlMs to keep a lock, or set thread: true in joinCluster to keep both locks and leadership';
+  const advice = 'check for CPU throttling, swapping or slow synchronous code';
   const message = `the event loop was blocked, or the process was paused, for at least ${blockedMs} ms, and this process lost ${lost}; ${advice}`;
   logger('warn', message, { event: 'event_loop_blocked', blockedMs, lost });
 }

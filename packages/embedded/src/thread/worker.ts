@@ -7,7 +7,6 @@ import type { AppStateMachine } from '../app/types.js';
 import type { Backend } from '../backend.js';
 import { localKv } from '../local-clients.js';
 import { startBackend } from '../start-backend.js';
-import { rewordingBlocks } from './blocked-warning.js';
 import { JobRelay } from './job-relay.js';
 import { LeaseKeeper } from './lease-keeper.js';
 import { Link } from './link.js';
@@ -70,7 +69,7 @@ export class MemberWorker implements WorkerMethods {
     const discover = ({ signal }: { readonly signal: AbortSignal }): Promise<readonly string[]> =>
       this.#link.call('discover', undefined, signal);
     const { members } = start.resolved;
-    const logger = rewordingBlocks(this.#logger);
+    const logger = this.#logger;
     const resolved = {
       ...start.resolved,
       logger,
