@@ -76,13 +76,32 @@ it('queries the tables of joinCluster with a read token', async () => {
     printed('{"result":["ada","007",42,"42",-1,null,{"a":[true]},"-x"]}'),
   );
   expect(await run('query order a')).toEqual(printed('undefined'));
-  expect(await run('query order 42')).toEqual(failed(2, `write '"42"'`));
+  expect(await run('query order 1.10')).toEqual(failed(2, 'sent as a number; for a string, add --types string'));
+  expect(await run('query order 1.10 --types string')).toEqual(printed('undefined'));
   expect(await run('query orders')).toEqual(failed(2, 'echo, order'));
   expect(await run('query')).toEqual(failed(2, 'needs a name'));
   expect(await run('query echo {a:1}')).toEqual(failed(2, 'is not valid JSON'));
   expect(await run('query echo 9007199254740993')).toEqual(failed(2, 'too large'));
   expect(await run('query echo', { RAFT_TOKEN: 'another-token-for-tests' })).toEqual(failed(1, 'token'));
   expect(await run('get a')).toEqual(failed(4, 'query NAME'));
+});
+
+it('passes each argument as typed, or rejects it', async () => {
+  const run = await started(defineStateMachine({ ...plain, initial: {} })());
+  const echo = (args: string): Promise<Outcome> => run(`query echo ${args} --output json`);
+  expect(await echo(`1.10 {"max":1e300,"id":"1234567890123456789"} [0.1234567890123456789] 'tis`)).toEqual(
+    printed(`{"result":[1.1,{"max":1e+300,"id":"1234567890123456789"},[0.12345678901234568],"'tis"]}`),
+  );
+  expect(await echo(`1.10 2 1234567890123456789 {a '42' 3 --types string,json,string,string,string`)).toEqual(
+    printed(`{"result":["1.10",2,"1234567890123456789","{a","'42'",3]}`),
+  );
+  for (const word of ['{"id":1234567890123456789}', '["\\"",[-9007199254740993]]', '[1e999]'])
+    expect(await echo(word)).toEqual(failed(2, 'too large for an exact number'));
+  // cmd.exe turns '"42"' and '{"limit": 10}' into these.
+  for (const words of [`'42'`, `'{limit: 10}'`]) expect(await echo(words)).toEqual(failed(2, 'single quotes'));
+  expect(await echo('ada --types json')).toEqual(failed(2, 'is not valid JSON'));
+  expect(await echo('1 --types text')).toEqual(failed(2, 'must be string or json'));
+  expect(await echo('1 --types string,string')).toEqual(failed(2, 'more types than'));
 });
 
 it('queries the objects of startNode', async () => {

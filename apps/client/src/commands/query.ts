@@ -20,7 +20,7 @@ export async function query(
   const response = await app.read(Buffer.from(JSON.stringify([name, ...args])), { level }).catch((error: unknown) => {
     // A key that looks like a number is the usual mistake.
     if (error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT' && typeof args[0] === 'number')
-      error.message += ` (${args[0]} was sent as a number; for a string, write '"${args[0]}"')`;
+      error.message += ' (the first argument was sent as a number; for a string, add --types string)';
     throw error;
   });
   const result = decodeResult(response);

@@ -20,7 +20,7 @@ import { readConfigure, settingNames, settingWarnings } from './configure-reques
 import { leaseActions, lockDetails, lockFlags, readLease, readLock, ttlBounds } from './lock-request.js';
 import { memberActions, membersUsage, readMembers } from './members-request.js';
 import { groups } from './options.js';
-import { queryDetails, readQuery } from './query-request.js';
+import { argumentTypes, queryDetails, readQuery } from './query-request.js';
 import type { Expected, Request, ValueSource } from './request.js';
 
 type DataFlag = Flag<string | undefined>;
@@ -205,8 +205,12 @@ const commands: Readonly<Record<Exclude<Request['command'], 'inspect-backup'>, C
     describe: "Run a query of the application's state machine",
     details: queryDetails,
     words: [],
-    flags: [consistency],
-    read: (line) => ({ command: 'query', ...readQuery(line.words), level: line.get(consistency) }),
+    flags: [argumentTypes, consistency],
+    read: (line) => ({
+      command: 'query',
+      ...readQuery(line.words, line.get(argumentTypes)),
+      level: line.get(consistency),
+    }),
   },
   lock: {
     usage: 'NAME -- COMMAND …',
