@@ -83,7 +83,20 @@ describe('on a terminal', () => {
     await vi.waitFor(() => expect(other.output().slice(logged)).toContain('"msg":"leader in term'));
   });
 
+  // A named pipe stands in for `| tee log`, so that the shell reports the server's pid and exit code.
+  const piped = (reader: string, command: string): string =>
+    `mkfifo pipe; ${reader} <pipe >log & ${command} >pipe 2>&1`;
+
+  it('stops when the terminal closes if its output is piped', async () => {
+    const terminal = await onTerminal(piped('nohup cat', server));
+    await written('log', /"up"/);
+    terminal.close();
+    expect(await written('log', /stopping|signal_ignored/)).toContain('stopping: SIGHUP');
+    expect(await exitCode()).toBe(0);
+  });
+
   it.each([
+    ['under nohup if its output is piped', piped('nohup cat', `nohup ${server}`), 'log'],
     ['under nohup', `nohup ${server}`, 'nohup.out'],
     ['if only stdin is the terminal, as under the nohup of macOS', `${server} >log 2>&1`, 'log'],
   ])('keeps running %s', async (_, command, log) => {

@@ -1,3 +1,5 @@
+import { fstatSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { forceExit } from '@raft/cli/internal';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { isDiskStall } from '@raft/core/internal';
@@ -67,10 +69,19 @@ async function start(given: ServerOptions, log: Log, onFatal: (error: unknown) =
   return server;
 }
 
+/** Node.js resets an ignored SIGHUP at startup, so only the standard streams show whether `nohup` started the process. */
+function runsOnTerminal(): boolean {
+  // Windows sends SIGHUP only when the console closes, and then terminates the process.
+  if (process.stdout.isTTY || process.stderr.isTTY || process.platform === 'win32') return true;
+  // In `raft-server 2>&1 | tee log`, only stdin is the terminal. That alone does not count, because the nohup of macOS
+  // leaves stdin there too, and sends the output to a file. Some shells build pipelines from sockets.
+  // Without `bigint`, Node.js 20 no longer resolves links when it imports a module.
+  const stderr = fstatSync(2, { bigint: true });
+  return isatty(0) && (stderr.isFIFO() || stderr.isSocket());
+}
+
 function watchProcess(options: ServerOptions, log: Log, end: (ending: Ending) => void): void {
-  // Stdin does not count, because the nohup of macOS leaves it on the terminal. Windows sends SIGHUP only when the console
-  // closes, and then terminates the process.
-  const hasTerminal = process.stdout.isTTY || process.stderr.isTTY || process.platform === 'win32';
+  const hasTerminal = runsOnTerminal();
   watchSignals({
     stop: (signal) => end({ kind: 'asked', by: signal }),
     force: (signalNumber) => process.exit(128 + signalNumber),
