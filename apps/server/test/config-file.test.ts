@@ -98,12 +98,29 @@ describe('the --config file', () => {
     ['data: !!binary eA==', /has an unsupported YAML tag/],
     ['peers: !!set {a}', /has an unsupported YAML tag/],
     ['priority: !!int much', /has an unsupported YAML tag/],
+    ['```yaml\nid: 1\n```', /has a Markdown code fence/],
     ['id: 1\n---\nid: 2', /has a second YAML document at line 2/],
     ['http-hosts: *.example', /has an alias without an anchor/],
     ['<<: text', /has a merge key \(<<\) whose value is not a map/],
     ['data: |secret', /is not valid YAML: Block scalar header includes extra characters at line 1$/],
   ])('is rejected with the location and a fix: %s', async (text, message) => {
     await expect(read(text)).rejects.toThrow(message);
+  });
+
+  it.each([
+    ['after a key', 'id: 1\nstorage:_level\ndata: a', 2],
+    ['after the only key', 'id:_1', 1],
+    ['before a colon', '# a_comment\nid_: 1', 2],
+    ['as indentation', 'data: "a_b"\npeers:\n__1: a:1', 3],
+    ['as indentation in JSON', '{\n__"id": 1\n}', 2],
+    ['after a dash', 'http-hosts:\n  -_a', 2],
+    ['before a comment', 'id: 1\ndata: a_# comment', 2],
+  ])('is rejected with the line of a no-break space %s', async (_, text, line) => {
+    await expect(read(text.replaceAll('_', '\u00A0'))).rejects.toThrow(`line ${line} has a no-break space (U+00A0)`);
+  });
+
+  it('is rejected with the line of another Unicode space', async () => {
+    await expect(read('id:\u30001')).rejects.toThrow('line 1 has a Unicode space (U+3000)');
   });
 
   it('is rejected before its depth or length can exhaust the parser', async () => {
@@ -147,6 +164,7 @@ describe('the --config file', () => {
   it.each([
     ['data: ~\nhttp: null\npriority:\njoin: NULL\nauth-tokens: ~\nhttp-hosts: []', {}],
     ['{"data": null, "cluster-id": null}', {}],
+    ['data: a\u00A0b # c:\u00A0d\nid: "e:\u00A0#"', { data: 'a\u00A0b', id: 'e:\u00A0#' }],
     ['---\n# only comments\n...', {}],
     ['data: "~"\nid: "null"\ncluster-id: !!str true', { data: '~', id: 'null', 'cluster-id': 'true' }],
     ['id: 0x10\ncluster-id: 1e3\ndata: 12e4567', { id: '0x10', 'cluster-id': '1e3', data: '12e4567' }],

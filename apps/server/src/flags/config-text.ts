@@ -3,6 +3,7 @@ import { startCommand } from '@raft/cli/internal';
 import type { Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { secretFiles } from './config-file.js';
+import { checkingSpaces } from './config-spaces.js';
 import { readYaml } from './config-yaml.js';
 import type { YamlMap, YamlScalar, YamlValue } from './config-yaml.js';
 
@@ -19,7 +20,15 @@ export function parseConfig(
   flags: readonly Flag[],
   onNull?: (flag: Flag) => void,
 ): ReadonlyMap<string, string> {
-  const content = readYaml(text, source);
+  return checkingSpaces(text, source, () => settingsOf(readYaml(text, source), source, flags, onNull));
+}
+
+function settingsOf(
+  content: YamlValue,
+  source: string,
+  flags: readonly Flag[],
+  onNull: ((flag: Flag) => void) | undefined,
+): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   if (content.kind === 'null') return settings;
   if (content.kind !== 'map') throw new UsageError(`${source} must map flag names to values, such as "id: 1"`);

@@ -39,6 +39,7 @@ export function readYaml(text: string, source: string): YamlValue {
   const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'error', prettyErrors: false });
   const [error] = [...document.errors, ...document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED')];
   if (error === undefined) return new Resolver(document, source).resolve(document.contents);
+  if (/^```/m.test(text)) throw new UsageError(`${source} has a Markdown code fence; remove the lines with backticks`);
   const line = `line ${text.slice(0, Math.max(0, error.pos[0])).split('\n').length}`;
   if (error.code === 'MULTIPLE_DOCS') {
     throw new UsageError(`${source} has a second YAML document at ${line}; merge the documents into one`);
