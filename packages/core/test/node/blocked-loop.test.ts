@@ -45,7 +45,7 @@ async function depose(isBlocked: boolean): Promise<string[]> {
 }
 
 test('a leader that a blocked event loop deposes warns once, with the duration and the remedies', async () => {
-  expect(await depose(true)).toEqual([expect.stringMatching(/^warn .* 49\d\d ms.*lost leadership.*ttlMs.*thread/)]);
+  expect(await depose(true)).toEqual([expect.stringMatching(/^warn .* 49\d\d ms.*lost leadership.*synchronous code$/)]);
 });
 
 test('a leader that a partition deposes does not blame its event loop', async () => {

@@ -2,7 +2,7 @@ import type { Logger } from '@raft/core';
 
 /** Adds advice to `event_loop_blocked` that applies only to a member that shares the application's event loop. */
 export function advisingThread(logger: Logger): Logger {
-  const advice = 'raise ttlMs to keep a lock, or set thread: true in joinCluster to keep both locks and leadership';
+  const advice = 'to keep locks and leadership while your code blocks, set thread: true in joinCluster';
   return (level, message, fields) =>
     logger(level, fields?.['event'] === 'event_loop_blocked' ? `${message}; ${advice}` : message, fields);
 }

@@ -69,7 +69,7 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
     manual.finish();
     await cluster.advance(3 * ttlMs);
     expect([await isDone(), manual.runs.length, manual.runs[0]!.signal.aborted]).toEqual([true, 1, true]);
-    expect(connection.warnings).toEqual([expect.stringMatching(/blocked.* at least 4\d{3} ms.*a lock.*ttlMs.*thread/)]);
+    expect(connection.warnings).toEqual([expect.stringMatching(/blocked.* at least 4\d{3} ms.*a lock.*raise ttlMs$/)]);
   });
 
   it('is interrupted if it took its signal and continued after a block, and the log says what to change', async () => {
@@ -79,7 +79,7 @@ describe.each(['cron', 'once'] as const)('a %s job that returns after its lease 
     manual.finish();
     await cluster.advance(3 * ttlMs);
     expect(await isDone()).toBe(false);
-    const advice = { cron: /repeats.*attempt 1.*lost the lock.*signal.*ttlMs.*thread/, once: /blocked.*ttlMs.*thread/ };
+    const advice = { cron: /repeats.*attempt 1.*lost the lock.*signal.*ttlMs.*thread/, once: /blocked.*raise ttlMs$/ };
     expect(connection.warnings).toContainEqual(expect.stringMatching(advice[kind]));
   });
 

@@ -62,7 +62,7 @@ export class Renewer {
     const now = clock.now();
     const block = now - this.#timerAt >= ttlMs / 4 ? { from: this.#timerAt, to: now } : this.#block;
     if (block === undefined || block.to - block.from < ttlMs / 4 || now - block.to > ttlMs) return;
-    warnOfBlock(clock, logger, block, `${isLock ? 'a lock' : 'a lease'} with a TTL of ${ttlMs} ms`);
+    warnOfBlock(clock, logger, block, `${isLock ? 'a lock' : 'a lease'} with a TTL of ${ttlMs} ms`, 'raise ttlMs');
   }
 
   /** Call this when the history has changed. Checking a lease of an earlier history ends it and removes it from the queue. */
