@@ -10,7 +10,7 @@ import { beforeEach, describe, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { Cleanup } from '../src/compact/cleanup.js';
 import { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
-import type { NumberedKeys } from '../src/compact/space-reclaimer.js';
+import type { NumberedKeys } from '../src/leveldb/delete-range.js';
 import { Group } from '../src/log/group.js';
 import { GroupKeys } from '../src/format/keys.js';
 import { findLeftovers } from '../src/compact/leftovers.js';
@@ -107,7 +107,9 @@ describe('storage-level: cleanup of obsolete data', () => {
       assert.ok(meanwhile.filter(({ deletions }) => deletions > 0).length <= 2, JSON.stringify(meanwhile));
     }
     assert.equal(await cleared, true);
-    assert.ok(writes.every(({ synced, deletions }) => synced && deletions <= 500));
+    assert.ok(writes.every(({ synced }) => synced));
+    const extra = writes.reduce((sum, { deletions }) => sum + Math.max(0, deletions - 500), 0);
+    assert.ok(extra <= 2 * appends, `${extra} deletions beyond 500 per write, for ${appends} appended entries`);
     assert.equal(
       writes.reduce((sum, { deletions }) => sum + deletions, 0),
       50_000,

@@ -1,11 +1,17 @@
 import type { LogIndex } from '@raft/core';
 import type { GroupKeys } from '../format/keys.js';
+import type { NumberedKeys } from '../leveldb/delete-range.js';
 import type { LogState } from '../log/log-state.js';
 import type { Leftovers } from './leftovers.js';
-import type { NumberedKeys, SpaceReclaimer } from './space-reclaimer.js';
+import type { SpaceReclaimer } from './space-reclaimer.js';
 
 /** The number of keys deleted per write. Kept small because appends wait for the write. */
 const keysPerWrite = 500;
+/**
+ * A write also deletes this many entries for each one that was appended since the previous write. A fixed number would
+ * fall behind forever when many small entries arrive in each append.
+ */
+const deletionsPerAppendedEntry = 2;
 /** The number of delete batches between attempts to reclaim disk space. */
 const stepsBetween = 100;
 /** An upper bound on the number of chunks in a snapshot (4 TiB of data). */
@@ -115,6 +121,7 @@ export class Cleanup {
 
   async #deleteEntries(): Promise<void> {
     const key = (index: LogIndex): Buffer => this.#keys.entry(index);
+    let { lastIndex } = this.#state;
     for (let step = 1; !this.#closed && this.#deletedThrough < this.#deleteThrough; step++) {
       // Capture `#deleteThrough`, which may grow during the search. The next iteration handles any increase.
       const end = this.#deleteThrough;
@@ -125,7 +132,10 @@ export class Cleanup {
         continue;
       }
       const from = this.#keys.indexOf(next);
-      const to = Math.min(end, from + keysPerWrite - 1);
+      // A reset to a snapshot moves the last index without appending anything.
+      const appended = Math.max(0, this.#state.lastIndex - Math.max(lastIndex, this.#state.base.index));
+      ({ lastIndex } = this.#state);
+      const to = Math.min(end, from + keysPerWrite + deletionsPerAppendedEntry * appended - 1);
       if (!(await this.#reclaimer.delete({ key, from, to }, 'compacted entries'))) return;
       this.#deletedThrough = to;
       this.#deletions += to - from + 1;

@@ -5,6 +5,8 @@ import type { WriteQueue } from '../append/write-queue.js';
 import type { Space } from '../disk/space.js';
 import { withContext } from '../errors.js';
 import { storeKey } from '../format/keys.js';
+import { deleteRange } from '../leveldb/delete-range.js';
+import type { NumberedKeys } from '../leveldb/delete-range.js';
 import { writeBufferBytes } from '../leveldb/options.js';
 
 /** The estimated size of a deletion in LevelDB's WAL. */
@@ -14,8 +16,12 @@ const manyDeletions = 100_000;
 /** The reclaimable bytes that justify a compaction: `manyBytes` normally, `someBytes` while the disk is full. */
 const manyBytes = 16 * 1024 * 1024;
 const someBytes = 64 * 1024;
-/** The maximum number of bytes that one compaction reads. Appends may have to wait for it. */
-const compactionBytes = 32 * 1024 * 1024;
+/**
+ * The size of the range in one compaction. Large parts are cheaper, because each part first rewrites all recent writes,
+ * but closing has to wait for the current part. Small parts need less free disk space.
+ */
+const largestPartBytes = 512 * 1024 * 1024;
+const smallestPartBytes = 32 * 1024 * 1024;
 /** While other writes are active, deletions are throttled to 1/timeShare of the time, with a cap on each pause. */
 const timeShare = 5;
 const longestPauseMs = 50;
@@ -26,13 +32,6 @@ export interface SpaceReclaimerOptions {
   readonly failure: FailStop;
   readonly space: Space;
   readonly writeQueue: WriteQueue;
-}
-
-/** An inclusive range of consecutively numbered entry or chunk keys. */
-export interface NumberedKeys {
-  readonly key: (number: number) => Buffer;
-  readonly from: number;
-  readonly to: number;
 }
 
 /**
@@ -59,7 +58,7 @@ export class SpaceReclaimer {
     return found;
   }
 
-  /** Deletes a short range in one write. Resolves to false if the disk is too full. */
+  /** Deletes a range in one write. Resolves to false if the disk is too full. */
   async delete({ key, from, to }: NumberedKeys, what: string): Promise<boolean> {
     const { path, level, space, writeQueue } = this.#options;
     if (writeQueue.submitted > this.#writesSubmitted)
@@ -69,7 +68,7 @@ export class SpaceReclaimer {
     if (!(await space.admits((to - from + 1) * deletionBytes, 'control'))) return false;
     const start = realTime.now();
     const batch = level.batch();
-    for (let number = from; number <= to; number++) batch.del(key(number));
+    await deleteRange(batch, { key, from, to });
     // Fsync every write. Otherwise a power failure could lose one write but keep the next, which looks like corruption.
     await writeQueue.submit(`delete ${what} from ${path}`, () => batch.write({ sync: true }));
     this.#lastMs = realTime.now() - start;
@@ -95,7 +94,8 @@ export class SpaceReclaimer {
   /** Halves the range until it is small enough for one compaction. Resolves with false unless all of it was compacted. */
   async #compactInParts(keys: NumberedKeys, isClosed: () => boolean, bytes: number): Promise<boolean> {
     const { key, from, to } = keys;
-    if (bytes > compactionBytes && from < to) {
+    const fits = bytes <= largestPartBytes && (await this.#options.space.canCompact(writeBufferBytes + bytes));
+    if (!fits && bytes > smallestPartBytes && from < to) {
       const middle = Math.floor((from + to) / 2);
       let isDone = true;
       for (const half of [

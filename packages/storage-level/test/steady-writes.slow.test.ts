@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
+import { describe, test } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { Cleanup } from '../src/compact/cleanup.js';
+import type { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
+import { GroupKeys } from '../src/format/keys.js';
+import type { NumberedKeys } from '../src/leveldb/delete-range.js';
+import { layoutOf, keysOf } from '../src/leveldb/table.js';
+import { LogState } from '../src/log/log-state.js';
+import { entries, identity } from './support/model.js';
+
+// tests/process/soak.long.test.ts measures the disk usage that depends on these properties.
+
+/** Returns the last key of each table, from the oldest table to the newest. */
+function lastKeys(database: string): Buffer[] {
+  const tables = readdirSync(database).filter((name) => name.endsWith('.ldb'));
+  return tables.toSorted().map((name) => {
+    const table = readFileSync(join(database, name));
+    // LevelDB appends a sequence number of 8 bytes.
+    return keysOf(table, layoutOf(table)!.blocks.at(-1)!)!.at(-1)!.subarray(0, -8);
+  });
+}
+
+describe('storage-level: steady writes', () => {
+  test('each table ends before the older ones, so that new tables do not prolong a compaction', async () => {
+    const directory = join(temporaryDirectory(), 'data');
+    const storage = levelStorage({ directory });
+    // Reopening makes LevelDB convert its WAL to a table. It merges tables only when there are four.
+    for (let index = 1; index <= 3; index++) {
+      await storage.open(identity);
+      const hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
+      await storage.append({ hardState, entries: [{ index, term: 1, type: 1, data: Buffer.alloc(2 ** 20) }] });
+      await storage.close();
+    }
+    assert.equal((await storage.open(identity)).lastIndex, 3);
+    await storage.close();
+
+    const [first, second, third] = lastKeys(join(directory, 'db'));
+    assert.deepEqual([second!.compare(first!), third!.compare(second!)], [-1, -1]);
+    const inspector = await inspectLevelStorage({ directory });
+    assert.deepEqual((await inspector.verify()).problems, []);
+    await inspector.close();
+  });
+
+  test('deletes entries faster than they are appended, however many each append has', async () => {
+    const [keys, state] = [new GroupKeys('g'), new LogState('s')];
+    const backlog = 20_000;
+    let appended = 0;
+    const reclaimer = {
+      firstKey: async ({ from }: NumberedKeys) => keys.entry(from),
+      async delete() {
+        state.apply({ entries: entries(appended + 1, (appended += 2000), 1, 1) });
+        return true;
+      },
+      reclaim: async () => true,
+    } as unknown as SpaceReclaimer;
+    const leftovers = { after: 0, through: backlog, snapshots: new Map<number, number>() };
+    const cleanup = new Cleanup(keys, state, leftovers, reclaimer, (error) => assert.fail(String(error)));
+    assert.equal(await cleanup.entriesDeleted(), true);
+    assert.ok(appended < backlog, `${appended} entries were appended while ${backlog} were deleted`);
+  });
+});
