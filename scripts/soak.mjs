@@ -33,13 +33,32 @@ const soaks = {
         flags: ['--snapshot-threshold', String(number('snapshot-threshold'))],
       }),
   },
+  disk: {
+    summary: 'writes over 100 times the size of the log, and tracks disk usage; --log-bytes is for all groups together',
+    defaults: {
+      storage: 'level',
+      processes: '3',
+      groups: '1',
+      bytes: '13GiB',
+      'log-bytes': '128MiB',
+      'value-bytes': '32KiB',
+      callers: '32',
+    },
+    start: () =>
+      runSoakTest({
+        processes: positive('processes'),
+        groups: positive('groups'),
+        bytes: number('bytes'),
+        logBytes: positive('log-bytes'),
+      }),
+  },
   sessions: {
     summary: 'checks that increments apply exactly once while the leader is killed repeatedly',
     defaults: { increments: '20000', sessions: '32', kills: '10' },
     start: () =>
       runTest('exactly-once', 'RAFT_SOAK_SESSIONS', {
         increments: number('increments'),
-        sessions: number('sessions') || fail('--sessions must be at least 1'),
+        sessions: positive('sessions'),
         kills: number('kills'),
       }),
   },
@@ -77,8 +96,13 @@ function number(flag) {
   return Number(match[1]) * 1024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(match[2]);
 }
 
+/** @param {string} flag */
+function positive(flag) {
+  return number(flag) || fail(`--${flag} must be at least 1`);
+}
+
 function loadOptions() {
-  const { transport = '', storage = '' } = values;
+  const { transport = 'tcp', storage = '' } = values;
   if (!['tcp', 'grpc'].includes(transport)) fail('--transport must be tcp or grpc');
   if (!['simplefile', 'level'].includes(storage)) fail('--storage must be simplefile or level');
   return { transport, storage, callers: number('callers'), valueBytes: number('value-bytes') };

@@ -7,14 +7,17 @@ import { runMembers } from './support/members.js';
 import type { MembersOptions } from './support/members.js';
 import { runMemory } from './support/memory.js';
 import type { MemoryOptions } from './support/memory.js';
+import { runSustained } from './support/sustained.js';
+import type { SustainedOptions } from './support/sustained.js';
 import { runWiped } from './support/wiped.js';
 import type { WipedOptions } from './support/wiped.js';
 
-// `pnpm soak members`, `wiped` and `memory` run one of these tests with larger parameters; see scripts/soak.mjs.
+// `pnpm soak members`, `wiped`, `memory` and `disk` run one of these tests with larger parameters; see scripts/soak.mjs.
 interface SoakRun {
   readonly members?: MembersOptions;
   readonly wiped?: WipedOptions;
   readonly memory?: MemoryOptions;
+  readonly disk?: SustainedOptions;
 }
 const asked = process.env['RAFT_SOAK_RUN'];
 const soak = asked === undefined ? null : (JSON.parse(asked) as SoakRun);
@@ -100,6 +103,24 @@ describe.runIf(soak === null || soak.memory)('many writes with snapshots enabled
       printReport(report);
       expect(report.snapshotIndex).toBeGreaterThan(0);
       expect(report.samples).toHaveLength(10);
+    },
+  );
+});
+
+describe.runIf(soak === null || soak.disk)('writing many times the size of the log', () => {
+  const load = { processes: 1, callers: 32, valueBytes: 32 * 1024, bytes: 2 ** 30, logBytes: 2 ** 27 };
+  const small: Run<SustainedOptions>[] = (['simplefile', 'level'] as const).flatMap((storage) => [
+    { ...load, storage, groups: 1 },
+    { ...load, storage, groups: 8 },
+  ]);
+  it.each(soak?.disk ? [soak.disk] : small)(
+    'keeps the directory within four times the log, with $storage and $groups groups',
+    { timeout },
+    async (run) => {
+      const report = await runSustained({ ...run, ...(await place()) });
+      printReport(report);
+      expect(report.elections).toBe(0);
+      for (const { directoryMiB, logMiB } of report.peaks) expect(directoryMiB).toBeLessThanOrEqual(4 * logMiB);
     },
   );
 });

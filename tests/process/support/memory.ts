@@ -79,7 +79,7 @@ function keyOf(n: number): string {
 }
 
 /** Returns the size of a directory, ignoring files that are deleted during the scan. */
-function directoryBytes(directory: string): number {
+export function directoryBytes(directory: string): number {
   let bytes = 0;
   for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true })) {
     try {
