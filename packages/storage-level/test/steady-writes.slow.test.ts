@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SnapshotMeta } from '@raft/core';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { describe, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
@@ -61,5 +62,32 @@ describe('storage-level: steady writes', () => {
     const cleanup = new Cleanup(keys, state, leftovers, reclaimer, (error) => assert.fail(String(error)));
     assert.equal(await cleanup.entriesDeleted(), true);
     assert.ok(appended < backlog, `${appended} entries were appended while ${backlog} were deleted`);
+  });
+
+  test('keeps up with snapshots that are replaced faster than a compaction completes', async () => {
+    const [keys, state] = [new GroupKeys('g'), new LogState('s')];
+    const meta = { index: 0, term: 0 } as SnapshotMeta;
+    let [latest, backlog, largestBacklog] = [0, 0, 0];
+    function replaceSnapshot(): void {
+      state.apply({ entries: [], snapshot: { id: ++latest + 1, meta, bytes: 1, chunkBytes: 1 } });
+      largestBacklog = Math.max(largestBacklog, ++backlog);
+      cleanup.deleteSnapshot(latest, 1);
+    }
+    const reclaimer = {
+      async delete() {
+        backlog--;
+        return true;
+      },
+      async reclaim() {
+        for (let count = 0; count < 2 && latest < 50; count++) replaceSnapshot();
+        return true;
+      },
+    } as unknown as SpaceReclaimer;
+    const leftovers = { after: 0, through: 0, snapshots: new Map<number, number>() };
+    const cleanup = new Cleanup(keys, state, leftovers, reclaimer, (error) => assert.fail(String(error)));
+    replaceSnapshot();
+    await cleanup.idle();
+    assert.deepEqual([latest, backlog], [50, 0]);
+    assert.ok(largestBacklog <= 4, `${largestBacklog} snapshots were waiting to be deleted`);
   });
 });

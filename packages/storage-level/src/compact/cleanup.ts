@@ -108,8 +108,7 @@ export class Cleanup {
       while (this.#hasMore && !this.#closed) {
         this.#hasMore = false;
         await this.#deleteEntries();
-        for (const [id, chunks] of this.#snapshots) await this.#deleteSnapshot(id, chunks);
-        await this.#reclaimSnapshots();
+        await this.#reclaim();
       }
     } catch (error) {
       this.#onFailure(error);
@@ -139,9 +138,18 @@ export class Cleanup {
       if (!(await this.#reclaimer.delete({ key, from, to }, 'compacted entries'))) return;
       this.#deletedThrough = to;
       this.#deletions += to - from + 1;
-      if (step % stepsBetween === 0) await this.#reclaimEntries();
+      if (step % stepsBetween === 0) await this.#reclaim();
     }
+  }
+
+  /**
+   * Under sustained writes, a compaction can take longer than the interval between snapshots. One compaction per snapshot
+   * would then fall behind forever, so this deletes all old snapshots first, and reclaims their space together.
+   */
+  async #reclaim(): Promise<void> {
+    for (const [id, chunks] of Array.from(this.#snapshots)) await this.#deleteSnapshot(id, chunks);
     await this.#reclaimEntries();
+    await this.#reclaimSnapshots();
   }
 
   async #reclaimEntries(): Promise<void> {
@@ -159,11 +167,10 @@ export class Cleanup {
     }
     this.#snapshots.delete(id);
     this.#deletedSnapshot = Math.max(this.#deletedSnapshot, id);
-    if (chunks > 0 && !(await this.#reclaimer.reclaim(all, 0, this.#isClosed)))
-      this.#unreclaimed.add('before').add('after');
+    if (chunks > 0) this.#unreclaimed.add('before').add('after');
   }
 
-  /** Reclaims the space of deleted snapshots that were too small to justify a compaction individually. */
+  /** Reclaims the space of deleted snapshots, once there is enough to justify a compaction. */
   async #reclaimSnapshots(): Promise<void> {
     const latest = this.#state.snapshot?.id ?? 0;
     const key = (number: number): Buffer => this.#keys.chunk(Math.floor(number / maxChunks), number % maxChunks);
