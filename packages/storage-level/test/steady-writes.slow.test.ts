@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SnapshotMeta } from '@raft/core';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { describe, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
@@ -11,7 +10,7 @@ import { GroupKeys } from '../src/format/keys.js';
 import type { NumberedKeys } from '../src/leveldb/delete-range.js';
 import { layoutOf, keysOf } from '../src/leveldb/table.js';
 import { LogState } from '../src/log/log-state.js';
-import { entries, identity } from './support/model.js';
+import { entries, identity, snapshotMeta, takeSnapshot } from './support/model.js';
 
 // tests/process/soak.long.test.ts measures the disk usage that depends on these properties.
 
@@ -26,14 +25,17 @@ function lastKeys(database: string): Buffer[] {
 }
 
 describe('storage-level: steady writes', () => {
-  test('each table ends before the older ones, so that new tables do not prolong a compaction', async () => {
+  // Otherwise, new tables prolong a compaction.
+  test.each(['entries', 'snapshots'])('each table of %s ends before the older ones', async (content) => {
     const directory = join(temporaryDirectory(), 'data');
     const storage = levelStorage({ directory });
     // Reopening makes LevelDB convert its WAL to a table. It merges tables only when there are four.
     for (let index = 1; index <= 3; index++) {
       await storage.open(identity);
       const hardState = { term: 1, votedFor: undefined, commitIndex: 0 };
-      await storage.append({ hardState, entries: [{ index, term: 1, type: 1, data: Buffer.alloc(2 ** 20) }] });
+      const data = Buffer.alloc(content === 'entries' ? 2 ** 20 : 1);
+      await storage.append({ hardState, entries: [{ index, term: 1, type: 1, data }] });
+      if (content === 'snapshots') await takeSnapshot(storage, index, 2 ** 20);
       await storage.close();
     }
     assert.equal((await storage.open(identity)).lastIndex, 3);
@@ -66,7 +68,7 @@ describe('storage-level: steady writes', () => {
 
   test('keeps up with snapshots that are replaced faster than a compaction completes', async () => {
     const [keys, state] = [new GroupKeys('g'), new LogState('s')];
-    const meta = { index: 0, term: 0 } as SnapshotMeta;
+    const meta = snapshotMeta(0);
     let [latest, backlog, largestBacklog] = [0, 0, 0];
     function replaceSnapshot(): void {
       state.apply({ entries: [], snapshot: { id: ++latest + 1, meta, bytes: 1, chunkBytes: 1 } });
