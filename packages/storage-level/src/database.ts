@@ -10,7 +10,6 @@ import { SpaceReclaimer } from './compact/space-reclaimer.js';
 import { Space } from './disk/space.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
 import { storageError, withContext } from './errors.js';
-import { fenceKey } from './format/keys.js';
 import { saltOf } from './format/records.js';
 import type { GroupRecord, StoreRecord } from './format/records.js';
 import { requiredFiles } from './leveldb/required-files.js';
@@ -133,8 +132,7 @@ export class Database {
     }
     const batch = this.level.batch();
     for (const [key, value] of puts) batch.put(key, value);
-    // Chunks can fill a table before the writer has appended enough to add a fence.
-    batch.del(fenceKey(this.writer.writes));
+    this.writer.countTowardFence(bytes);
     await this.#writeQueue.submit(`write a snapshot to ${this.path}`, () => batch.write({ sync: true }));
   }
 
