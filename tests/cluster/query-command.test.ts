@@ -99,6 +99,7 @@ it('passes each argument as typed, or rejects it', async () => {
     expect(await echo(word)).toEqual(failed(2, 'too large for an exact number'));
   // cmd.exe turns '"42"' and '{"limit": 10}' into these.
   for (const words of [`'42'`, `'{limit: 10}'`]) expect(await echo(words)).toEqual(failed(2, 'single quotes'));
+  expect(await echo(`'[x]done'`)).toEqual(printed(`{"result":["'[x]done'"]}`));
   expect(await echo('ada --types json')).toEqual(failed(2, 'is not valid JSON'));
   expect(await echo('1 --types text')).toEqual(failed(2, 'must be string or json'));
   expect(await echo('1 --types string,string')).toEqual(failed(2, 'more types than'));

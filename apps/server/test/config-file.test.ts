@@ -113,10 +113,16 @@ describe('the --config file', () => {
     ['before a colon', '# a_comment\nid_: 1', 2],
     ['as indentation', 'data: "a_b"\npeers:\n__1: a:1', 3],
     ['as indentation in JSON', '{\n__"id": 1\n}', 2],
-    ['after a dash', 'http-hosts:\n  -_a', 2],
-    ['before a comment', 'id: 1\ndata: a_# comment', 2],
   ])('is rejected with the line of a no-break space %s', async (_, text, line) => {
     await expect(read(text.replaceAll('_', '\u00A0'))).rejects.toThrow(`line ${line} has a no-break space (U+00A0)`);
+  });
+
+  it.each([
+    ['after a dash', 'http-hosts:\n  -_a'],
+    ['before a comment', 'id: 1\ndata: a_# comment'],
+  ])('warns of a no-break space that becomes part of a value %s', async (_, text) => {
+    const line = await read(text.replaceAll('_', '\u00A0'));
+    expect(line.warnings()).toEqual([expect.stringContaining('line 2 has a no-break space (U+00A0)')]);
   });
 
   it('is rejected with the line of another Unicode space', async () => {

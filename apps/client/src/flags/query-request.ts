@@ -57,9 +57,9 @@ function parseArgument(word: string, type: ArgumentType | undefined, position: n
   return value;
 }
 
-/** cmd.exe passes `'"42"'` as `'42'`. Other shells remove the quotes, so there, a word in quotes is deliberate. */
+/** cmd.exe passes `'"42"'` as `'42'`. Other shells remove the quotes, so there, other words in quotes are deliberate. */
 function hasShellQuotes(word: string): boolean {
-  return /^'([[{]|-?[\d.]+'$)/.test(word) || (process.platform === 'win32' && /^'.*'$/s.test(word));
+  return /^'(-?[\d.]+'|[[{][^']*)$/.test(word) || (process.platform === 'win32' && /^'.*'$/s.test(word));
 }
 
 function isUnsafe(value: number): boolean {

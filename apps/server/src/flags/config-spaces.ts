@@ -7,18 +7,20 @@ const anySpace = new RegExp(space);
 /** Here, the space turns the syntax of a map, a list or a comment into part of a value, and the file may still parse. */
 const spaceInSyntax = new RegExp(`(?<=:|^-)${space}|${space}(?=#)`);
 
-/** Returns the result of `parse`, which parses `text`. Names a Unicode space that may have made it fail or misread. */
-export function checkingSpaces<Result>(text: string, source: string, parse: () => Result): Result {
-  let result: Result;
+/** Returns the result of `parse`, which parses `text`. If it fails, names a Unicode space that may be the cause. */
+export function checkingSpaces<Result>(text: string, parse: () => Result): Result {
   try {
-    result = parse();
+    return parse();
   } catch (error) {
     const found = error instanceof UsageError ? describeSpace(text, anySpace) : undefined;
     throw found === undefined ? error : new UsageError(`${(error as UsageError).message}; ${found}`);
   }
+}
+
+/** Returns a warning if a file that parses has a Unicode space where a regular one would change its meaning. */
+export function spaceWarning(text: string, source: string): string | undefined {
   const found = describeSpace(text, spaceInSyntax);
-  if (found !== undefined) throw new UsageError(`${source}: ${found}, or quote the value if the space is part of it`);
-  return result;
+  return found && `${source}: ${found}, or quote the value if the space is part of it`;
 }
 
 /** Describes the first match outside comments and quotes. */

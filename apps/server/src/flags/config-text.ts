@@ -20,7 +20,7 @@ export function parseConfig(
   flags: readonly Flag[],
   onNull?: (flag: Flag) => void,
 ): ReadonlyMap<string, string> {
-  return checkingSpaces(text, source, () => settingsOf(readYaml(text, source), source, flags, onNull));
+  return checkingSpaces(text, () => settingsOf(readYaml(text, source), source, flags, onNull));
 }
 
 function settingsOf(

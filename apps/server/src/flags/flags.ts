@@ -21,7 +21,10 @@ export async function readFlags(
   if (file === undefined) return line;
   const source = `${file.name} ${file.path}`;
   // Loaded on demand, because most servers start without a config file.
-  const { parseConfig } = await import('./config-text.js');
+  const [{ parseConfig }, { spaceWarning }] = await Promise.all([
+    import('./config-text.js'),
+    import('./config-spaces.js'),
+  ]);
   const security = Object.values(program.groups['Security'] ?? {});
   const warnings: string[] = [];
   // A template renders a missing variable as null, which would silently turn a protection off.
@@ -32,7 +35,10 @@ export async function readFlags(
       `${source}: the security setting ${flag.name} is null, so it is not set; give it a value or remove it`,
     );
   };
-  const values = [...parseConfig(readConfig(file.path, source), source, configurableFlags(program), onNull)];
+  const content = readConfig(file.path, source);
+  const values = [...parseConfig(content, source, configurableFlags(program), onNull)];
+  const spaces = spaceWarning(content, source);
+  if (spaces !== undefined) warnings.push(spaces);
   return line.withDefaults(
     values.map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
     warnings,
