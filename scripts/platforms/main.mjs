@@ -198,8 +198,7 @@ function jestRecipes() {
   return {
     example: find(/```js app\.test\.mjs\n(.+?)```/s)
       .replaceAll(/\bvi\b/g, 'jest')
-      .replace("'vitest'", "'@jest/globals'")
-      .replace('raft-for-typescript/', '@raft/'),
+      .replace("'vitest'", "'@jest/globals'"),
     flag: find(/NODE_OPTIONS=(\S+) npx jest/),
     transformers: find(/npm install --save-dev ([^`]+)/).split(' '),
     config: find(/```json\n([^`]+)/).replace('ts-jest', 'babel-jest'),

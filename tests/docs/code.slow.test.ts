@@ -5,15 +5,15 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { root } from '../repo/files.js';
-import { blocksOf, docCommentExamples, isGuide, manual, namesInTables, withPackageImports } from './documents.js';
-import { installFromBuild } from './install.js';
+import { blocksOf, docCommentExamples, manual, namesInTables } from './documents.js';
+import { installRootPackage } from './install.js';
 import { referenceChecks } from './reference.js';
 
 /** Variables that code fragments may use without declaring them. */
 const given = `
-import type * as core from 'raft-for-typescript/core';
-import type { Cluster } from 'raft-for-typescript/embedded';
-import type { KvClient } from 'raft-for-typescript/kv';
+import type * as core from '@raft/core';
+import type { Cluster } from '@raft/embedded';
+import type { KvClient } from '@raft/kv';
 declare global {
   const node: core.RaftNode<any, any, any, any>;
   const transport: core.Transport;
@@ -83,11 +83,6 @@ const blocks = manual
   .flatMap((path) => blocksOf(path))
   // NestJS is not a dependency of the repository, so nestjs.long.test.ts installs it and checks those blocks.
   .filter(({ language, text }) => language === 'ts' && !text.includes("from '@nestjs/"));
-/** Guides and package READMEs are separate projects, so that a guide sees only what the install from Git provides. */
-const projects = ['guides', 'workspace'] as const;
-// The main README shows both ways to install.
-const projectOf = (path: string, code: string): (typeof projects)[number] =>
-  isGuide(path) || (path === 'README.md' && !code.includes("'@raft/")) ? 'guides' : 'workspace';
 const programs = blocks.filter(({ runs }) => runs);
 let folder: string;
 
@@ -95,24 +90,12 @@ beforeAll(async () => {
   // Compile outside the repository against the built packages, as a user would.
   folder = await mkdtemp(join(tmpdir(), 'raft-docs-'));
   await save('package.json', '{ "type": "module" }');
-  for (const project of projects) await save(`${project}/tsconfig.json`, JSON.stringify({ compilerOptions }));
-  await installFromBuild(join(folder, 'guides'), [
-    '@types/node',
-    '@types/express',
-    '@types/express-session',
-    'express-rate-limit',
-    'keyv',
-    'fastify',
-    '@fastify',
-    'pino',
-    'vitest',
-  ]);
+  await save('workspace/tsconfig.json', JSON.stringify({ compilerOptions }));
+  await installRootPackage(join(folder, 'git'));
   await symlink(join(root, 'node_modules'), join(folder, 'workspace/node_modules'));
-  await save('guides/given.ts', given);
-  await save('workspace/given.ts', withPackageImports(given));
-  for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, withPackageImports(text));
-  for (const { path, line, file = `line-${line}.ts`, text } of blocks)
-    await save(join(projectOf(path, text), path, file), text);
+  await save('workspace/given.ts', given);
+  for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, text);
+  for (const { path, line, file = `line-${line}.ts`, text } of blocks) await save(join('workspace', path, file), text);
   const examples = docCommentExamples();
   for (const { path, line, text } of examples)
     await save(`workspace/comments/${path.replaceAll('/', '_')}-line-${line}.ts`, text);
@@ -133,15 +116,15 @@ async function save(path: string, text: string): Promise<void> {
   await writeFile(join(folder, path), text);
 }
 
-it.each(projects)('the code in the docs type-checks, and its option lists are complete: %s', async (project) => {
+it('the code in the docs type-checks, and its option lists are complete', async () => {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const tsc = execute(process.execPath, [compiler, '-p', join(folder, project)]);
+  const tsc = execute(process.execPath, [compiler, '-p', join(folder, 'workspace')]);
   const { stdout } = await tsc.catch((error: { stdout: string }) => error);
   expect(stdout).toBe('');
 });
 
 it('examples in doc comments use the package name of the install from Git', async () => {
-  const path = join(folder, 'guides/node_modules/raft-for-typescript/lib/core/start-node.d.ts');
+  const path = join(folder, 'git/node_modules/raft-for-typescript/lib/core/start-node.d.ts');
   expect(await readFile(path, 'utf8')).toContain("import { startNode } from 'raft-for-typescript/core';");
 });
 
@@ -174,13 +157,13 @@ it('the compiler explains an invalid version in one sentence', async () => {
         `defineTables({ version: 1, tables: { a }, commands: {}, queries: { q: (db) => db.a.list({ ${options}, limit: 1 }) } });`,
     ),
   ];
-  // This folder is skipped by the project of the guides, but resolves its imports in the same way.
-  await save('guides/node_modules/.mistakes/index.mts', lines.join('\n'));
+  // These imports also check the declarations of the install from Git.
+  await save('git/mistakes.mts', lines.join('\n'));
   await save(
     'mistakes.json',
     JSON.stringify({
       compilerOptions: { ...compilerOptions, types: [], noEmit: true },
-      files: ['guides/node_modules/.mistakes/index.mts'],
+      files: ['git/mistakes.mts'],
     }),
   );
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
@@ -203,9 +186,7 @@ it('the compiler explains an invalid version in one sentence', async () => {
 
 it('the runnable examples finish and print what their comments say', async ({ signal }) => {
   // Run them all in one process, because starting Node.js takes longer than most examples.
-  const files = programs.map(
-    ({ path, text, file = '' }) => `./${projectOf(path, text)}/out/${path}/${file.replace(/ts$/, 'js')}`,
-  );
+  const files = programs.map(({ path, file = '' }) => `./workspace/out/${path}/${file.replace(/ts$/, 'js')}`);
   await save('all.js', files.map((file) => `console.log('${file}');\nawait import('${file}');\n`).join(''));
   const { stdout, stderr } = await execute(process.execPath, [join(folder, 'all.js')], { cwd: folder, signal });
   const promised = programs.map(({ text }, at) => [
@@ -227,20 +208,19 @@ it('the table commands in the docs cause no warning', async ({ signal }) => {
       ...[...parameters!.matchAll(/: (\w+)/g)].map(([, type]) => (type === 'number' ? 1 : 'a')),
     ]);
     if (calls.length === 0) continue;
-    const project = projectOf(path, text);
-    const compiled = await readFile(join(folder, project, 'out', path, file.replace(/ts$/, 'js')), 'utf8');
+    const compiled = await readFile(join(folder, 'workspace', 'out', path, file.replace(/ts$/, 'js')), 'utf8');
     // Omit the code after the definition, which may start a server.
     const [code, name] = /^[^]*const (\w+) = defineTables\(\{\n[^]*?\n\}\);/.exec(compiled)!;
     const run = `
-import { testStateMachine } from 'raft-for-typescript/testkit';
+import { testStateMachine } from '@raft/testkit';
 const tested = testStateMachine(${name});
 for (const pauseMs of [0, 86_400_000])
   for (const call of ${JSON.stringify(calls)}) {
     await tested.propose(call).catch((error) => error.code === 'RAFT_COMMAND_REJECTED' || Promise.reject(error));
     await tested.advance(pauseMs);
   }`;
-    files.push(`./${project}/out/${path}/commands-${line}.js`);
-    await save(files.at(-1)!, code + (project === 'guides' ? run : withPackageImports(run)));
+    files.push(`./workspace/out/${path}/commands-${line}.js`);
+    await save(files.at(-1)!, code + run);
   }
   expect(files.length).toBeGreaterThanOrEqual(5);
   await save('commands.js', files.map((file) => `await import('${file}');\n`).join(''));

@@ -41,12 +41,6 @@ export function docCommentExamples(): Block[] {
     });
 }
 
-/** Guides import what the install from Git provides. A package's README uses the package's own name. */
-export const isGuide = (path: string): boolean => path.startsWith('docs/');
-
-/** Converts a guide's imports for the workspace and the tarballs, which have the same modules under `@raft/`. */
-export const withPackageImports = (code: string): string => code.replaceAll("'raft-for-typescript/", "'@raft/");
-
 /** Returns the text under a heading, including its subheadings. */
 export function sectionOf(path: string, heading: string): string {
   const [, section, ...more] = `\n${read(path)}`.split(`\n${heading}\n`);

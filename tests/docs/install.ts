@@ -1,20 +1,30 @@
-import { copyFile, mkdir, symlink } from 'node:fs/promises';
+import { copyFile, cp, mkdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeLib } from '../../scripts/lib-copy.mjs';
+import { packages } from '../../scripts/packages.mjs';
 import { read, root } from '../repo/files.js';
 
+const { name, dependencies } = JSON.parse(read('package.json')) as { name: string; dependencies: object };
+
 /**
- * Gives the project in `folder` what the README's install from Git provides: the root package with its `lib`, and its
- * dependencies. It reuses the build in each package's `dist`, because a real install takes a minute.
- * `others` names further packages that the project needs.
+ * Gives the project in `folder` the libraries that the tarballs provide, and their dependencies. It copies each package's
+ * `dist`, because packing takes a minute. `others` names further packages that the project needs.
  */
 export async function installFromBuild(folder: string, others: readonly string[] = []): Promise<void> {
-  const { name, dependencies } = JSON.parse(read('package.json')) as { name: string; dependencies: object };
   const modules = join(folder, 'node_modules');
-  writeLib(join(modules, name, 'lib'));
-  await copyFile(join(root, 'package.json'), join(modules, name, 'package.json'));
+  for (const { manifest } of packages.filter((each) => each.manifest.name.startsWith('@raft/')))
+    for (const path of ['package.json', 'dist'])
+      await cp(join(root, 'node_modules', manifest.name, path), join(modules, manifest.name, path), {
+        recursive: true,
+      });
   for (const dependency of new Set([...Object.keys(dependencies), ...others])) {
     await mkdir(dirname(join(modules, dependency)), { recursive: true });
     await symlink(join(root, 'node_modules', dependency), join(modules, dependency));
   }
+}
+
+/** Adds the package that the install from Git provides, without its dependencies. */
+export async function installRootPackage(folder: string): Promise<void> {
+  writeLib(join(folder, 'node_modules', name, 'lib'));
+  await copyFile(join(root, 'package.json'), join(folder, 'node_modules', name, 'package.json'));
 }

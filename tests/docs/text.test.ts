@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { read, repositoryFiles } from '../repo/files.js';
-import { blocksOf, isGuide, manual } from './documents.js';
+import { blocksOf, manual } from './documents.js';
 
 const prose = (path: string): string => read(path).replaceAll(/^```.*?^```/gms, '');
 
@@ -99,10 +99,10 @@ it('every test file that the docs mention exists', () => {
   expect(named.filter((each) => !isThere(each))).toEqual([]);
 });
 
-it('no guide imports from @raft/, which the install from Git does not provide', () => {
-  const guides = repositoryFiles().filter((path) => isGuide(path) && path.endsWith('.md'));
-  expect(guides).toContain('docs/coordination/cron.md');
-  expect(guides.filter((path) => /\b(from|import|require)[ (]+['"`]@raft\//.test(read(path)))).toEqual([]);
+it('only the page about installing imports the name of the install from Git', () => {
+  const pages = repositoryFiles().filter((path) => path.endsWith('.md') && path !== 'docs/library/installing.md');
+  expect(pages).toContain('docs/coordination/cron.md');
+  expect(pages.filter((path) => /\b(from|import|require)[ (]+['"`]raft-for-typescript/.test(read(path)))).toEqual([]);
 });
 
 const translations = repositoryFiles().filter((path) => path.endsWith('.zh-CN.md'));

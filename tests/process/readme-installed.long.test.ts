@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { environment } from '../../scripts/packages.mjs';
-import { blocksOf, withPackageImports } from '../docs/documents.js';
+import { blocksOf } from '../docs/documents.js';
 import { read, root } from '../repo/files.js';
 import { freeBasePort } from '../support/ports.js';
 import { launch } from './support/programs.js';
@@ -15,7 +15,7 @@ const shell = async (cwd: string, command: string): Promise<string> =>
   (await promisify(execFile)('/bin/sh', ['-c', command], { cwd, env: environment })).stdout;
 
 test("the README's cron example works from packed tarballs in an empty folder", { timeout: 600_000 }, async () => {
-  const example = withPackageImports(blocksOf('README.md').find(({ text }) => text.includes('.cron('))?.text ?? '');
+  const example = blocksOf('README.md').find(({ text }) => text.includes('.cron('))?.text ?? '';
   const { packageManager } = JSON.parse(read('package.json')) as { packageManager: string };
   const folder = await mkdtemp(join(tmpdir(), 'raft-run-once-'));
   const started: RunningProgram[] = [];

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { environment } from '../../scripts/packages.mjs';
 import { blocksOf } from '../docs/documents.js';
-import { installFromBuild } from '../docs/install.js';
+import { installFromBuild, installRootPackage } from '../docs/install.js';
 import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { isLong } from '../support/tier.js';
@@ -32,7 +32,7 @@ async function shell(cwd: string, command: string): Promise<string> {
   return stdout + stderr;
 }
 
-test('the Vitest and Jest recipes pass with the root package, and exit', { timeout: 1_800_000 }, async (context) => {
+test('the Vitest and Jest recipes pass, and exit', { timeout: 1_800_000 }, async (context) => {
   if (!isLong) context.skip('installs Jest from npm; use pnpm test:long');
   const { devDependencies } = JSON.parse(read('package.json')) as {
     devDependencies: Record<string, string>;
@@ -44,6 +44,8 @@ test('the Vitest and Jest recipes pass with the root package, and exit', { timeo
   const runners = `vitest@${devDependencies['vitest']} jest@30 ts-jest@29 typescript@5 @types/jest@30 @types/node@20 ${plugins}`;
   await shell(cwd, `npm install ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
   await installFromBuild(cwd);
+  // The typed test uses the install from Git, whose types resolve through `typesVersions`.
+  await installRootPackage(cwd);
   const [forVitest = '', command = '', config = ''] = blocksOf(page).map(({ text }) => text);
 
   await writeFile(join(cwd, 'app.test.mjs'), forVitest);
