@@ -14,7 +14,7 @@ export interface Block {
 
 /** The English READMEs and docs pages. Translations contain the same code. */
 export const manual: readonly string[] = repositoryFiles().filter((path) =>
-  /^(README|docs\/[^.]+|proto\/README|(packages|apps|examples)\/[^/]+\/README)\.md$/.test(path),
+  /^(README|(docs|release-notes)\/[^.]+|proto\/README|(packages|apps|examples)\/[^/]+\/README)\.md$/.test(path),
 );
 
 export function blocksOf(path: string, text: string = read(path)): Block[] {

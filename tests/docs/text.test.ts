@@ -78,7 +78,7 @@ it('every page that a message, a comment or an alert rule names exists', () => {
   const files = repositoryFiles();
   const named = files
     .filter((path) => /^(apps|bench|examples|packages|scripts)\//.test(path))
-    .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    .flatMap((path) => read(path).match(/\b(?:docs|release-notes)\/[\w/-]+\.md/g) ?? []);
   expect(named.length).toBeGreaterThan(10);
   expect(named.filter((page) => !files.includes(page))).toEqual([]);
 });

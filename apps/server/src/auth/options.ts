@@ -70,7 +70,7 @@ function readClusterToken(
     }
     const risk = describeUpgradeRisk(content, tokens);
     if (risk !== undefined)
-      warn?.(`${source} ${risk}; see "Cluster token files" in docs/operations/upgrading-previews.md`);
+      warn?.(`${source} ${risk}; see "Cluster token files" in release-notes/upgrading-previews.md`);
     return { tokens, optional };
   };
 }

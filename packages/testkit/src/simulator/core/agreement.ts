@@ -40,7 +40,7 @@ export function disagreement(
 /**
  * The cluster began without a UUID, and the member was removed and added again before it learned the UUID. The leader
  * no longer knows its storage, so the member treats its own cluster as a foreign one and must be wiped
- * (docs/operations/upgrading-previews.md).
+ * (release-notes/upgrading-previews.md).
  */
 export function isTakenForForeign(id: NodeId, member: Raft, leader: Raft): boolean {
   const isUnrecorded = leader.configuration.stores[id] === undefined;
