@@ -155,7 +155,7 @@ export class PartialFailureError<Result = unknown> extends RaftError {
 /**
  * The state machine rejected the command, identically on every node, so a retry helps only after the state changes. A
  * state machine returns this error as the command's result. `cause` is a copy of the thrown value, if available.
- * `maybeDone` is set because changes that the command made before failing are not rolled back.
+ * `maybeDone` is always set, because only tables roll back the changes that a command made before it failed.
  */
 export class CommandRejectedError extends RaftError {
   constructor(reason: unknown) {

@@ -111,8 +111,8 @@ export interface JoinOptions {
   readonly priority?: number | undefined;
   /**
    * Compares the members' states in the background, and logs a difference as `replicas_differ`. Use the same value on
-   * every instance. Default: true for the key-value store alone, and with a `stateMachine` from `defineStateMachine` or
-   * `defineObjects` that has no custom codec, snapshot or digest.
+   * every instance. Default: true for the key-value store alone, and with a definition that has no custom codec,
+   * snapshot or digest.
    */
   readonly autoCheck?: boolean | undefined;
   /** Milliseconds that `close` gives running jobs to finish. Default 5000. */

@@ -208,8 +208,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * Whether the members compare their states in the background, as {@link RaftNode.check} does, using at most about 1% of
    * their time. A difference is logged as `replicas_differ` and shown in {@link NodeStatus.lastCheck}. Set it on every
    * member, and only if equal states have equal digests ({@link StateMachine.digest}).
-   * @defaultValue false: a digest may be slow. It is true for the key-value store, `defineStateMachine` and
-   * `defineObjects`, unless they have a custom codec, snapshot or digest.
+   * @defaultValue false: a digest may be slow. It is true for the key-value store and for definitions, unless they
+   * have a custom codec, snapshot or digest.
    */
   readonly autoCheck?: boolean | undefined;
 
