@@ -17,7 +17,7 @@ const node = await startNode({
   ...(id in founders ? { bootstrap: founders } : {}),
   transport: tcpTransport,
   storage: fileStorage({ directory: `.data/${id}` }),
-  stateMachine: bank(),
+  stateMachine: bank,
   service: nodeService,
   logger: (_, message) => console.log(message),
 });

@@ -20,7 +20,7 @@ const node = await startNode({
   bootstrap: { 1: `127.0.0.1:${port + 1}`, 2: `127.0.0.1:${port + 2}`, 3: `127.0.0.1:${port + 3}` },
   transport: tcpTransport,
   storage: fileStorage({ directory: `.data/${id}` }),
-  stateMachine: counter(),
+  stateMachine: counter,
   logger: (_, message) => console.log(message),
 });
 

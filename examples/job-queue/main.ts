@@ -7,7 +7,7 @@ import { jobs } from './jobs.ts';
 
 const { transport } = memoryNetwork();
 const bootstrap = { 1: 'node-1', 2: 'node-2', 3: 'node-3' };
-const start = (id: string) => startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: jobs() });
+const start = (id: string) => startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: jobs });
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 const [node, other] = nodes;
 

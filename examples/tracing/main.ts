@@ -16,8 +16,7 @@ const counter = defineStateMachine({
   commands: { increment: (state) => ++state.count },
   queries: {},
 });
-const start = (id: string) =>
-  startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter() });
+const start = (id: string) => startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter });
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 
 await proposeTraced(trace.getTracer('raft'), nodes[0], ['increment']);

@@ -69,7 +69,7 @@ test('shares the port of an HTTP server', async () => {
         bootstrap: Object.fromEntries(addresses.entries()),
         transport: (options) => webSocketTransport({ ...options, server }),
         storage: memoryStorage(),
-        stateMachine: counter(),
+        stateMachine: counter,
       }),
     ),
   );

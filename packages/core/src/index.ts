@@ -39,8 +39,9 @@ export type {
 } from './definitions/tables/types.js';
 export { structuredCodec } from './serializer/structured-codec.js';
 export { startNode } from './start-node.js';
-export type { FunctionsNode, FunctionsSession, StartNodeOptions, TransportOptions } from './start-node.js';
-export { createNode } from './node/start/create-node.js';
+export type { StartNodeOptions, TransportOptions } from './start-node.js';
+export type { FunctionsNode, FunctionsSession } from './functions-node.js';
+export { createNode } from './create-node.js';
 export type {
   AutopilotStatus,
   BackupInfo,

@@ -5,21 +5,14 @@ import { systemClock } from './clock.js';
 import { InvalidArgumentError } from './errors.js';
 import type { Logger } from './logger.js';
 import { internalsOf } from './node/internals.js';
-import type {
-  CallOptions,
-  NodeFor,
-  ProposeOptions,
-  RaftNode,
-  ReadOptions,
-  Session,
-  SubscribeOptions,
-} from './node/api.js';
-import { createNode } from './node/start/create-node.js';
+import type { NodeFor, RaftNode } from './node/api.js';
+import type { FunctionsNode } from './functions-node.js';
+import { createNode } from './create-node.js';
 import type { RaftNodeOptions } from './node/options/options.js';
 import type { StateMachine } from './state-machine.js';
 import type { CallHandler, Transport } from './transport.js';
 import type { Address, NodeId } from './types.js';
-import type { ArgumentsOf, FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
+import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
 
 /** The node settings that {@link startNode} passes to a transport factory. */
 export interface TransportOptions {
@@ -49,46 +42,6 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   readonly service?: ((node: NoInfer<RaftNode<Command, Result, Query, Answer>>) => CallHandler) | undefined;
 }
 
-/** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
-export interface FunctionsNode<Commands, Queries> extends Omit<
-  RaftNode<FunctionCall<Commands>, unknown, FunctionCall<Queries>, unknown>,
-  'propose' | 'proposeMany' | 'read' | 'subscribe' | 'openSession'
-> {
-  /**
-   * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
-   * thrown value.
-   */
-  propose<Name extends keyof Commands>(
-    command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
-    options?: ProposeOptions,
-  ): Promise<FunctionResult<Commands, Name>>;
-  /** {@link RaftNode.proposeMany}. Each result has the type that its command's function returns. */
-  proposeMany<const Calls extends readonly FunctionCall<Commands>[]>(
-    commands: Calls,
-    options?: ProposeOptions,
-  ): Promise<{ -readonly [Position in keyof Calls]: FunctionResult<Commands, Calls[Position][0] & keyof Commands> }>;
-  /** {@link RaftNode.read} */
-  read<Name extends keyof Queries>(
-    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
-    options?: ReadOptions,
-  ): Promise<FunctionResult<Queries, Name>>;
-  /** {@link RaftNode.subscribe} */
-  subscribe<Name extends keyof Queries>(
-    query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
-    listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
-    options?: SubscribeOptions,
-  ): () => void;
-  /** {@link RaftNode.openSession} */
-  openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;
-}
-
-export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Commands>, unknown>, 'propose'> {
-  propose<Name extends keyof Commands>(
-    command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
-    options?: CallOptions,
-  ): Promise<FunctionResult<Commands, Name>>;
-}
-
 /**
  * Starts a node and its transport. Stopping the node also closes the transport, so use {@link createNode} if several
  * groups share one.
@@ -108,7 +61,7 @@ export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Co
  *   bootstrap: { 1: '127.0.0.1:7001' },
  *   storage: fileStorage({ directory: 'data/1' }),
  *   transport: tcpTransport,
- *   stateMachine: counter(),
+ *   stateMachine: counter,
  * });
  * await node.propose(['add', 5]);
  * console.log(await node.read(['count']));
@@ -116,20 +69,23 @@ export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Co
  * ```
  */
 export function startNode<Commands, Queries>(
-  options: StartNodeOptions<
-    FunctionCall<Commands>,
-    FunctionResult<Commands>,
-    FunctionCall<Queries>,
-    FunctionResult<Queries>
-  > & { readonly stateMachine: FunctionsStateMachine<Commands, Queries> },
+  options: Omit<
+    StartNodeOptions<FunctionCall<Commands>, FunctionResult<Commands>, FunctionCall<Queries>, FunctionResult<Queries>>,
+    'stateMachine'
+  > & {
+    /** A definition, such as the result of {@link defineTables}, or a new instance of one. */
+    readonly stateMachine: FunctionsStateMachine<Commands, Queries> | (() => FunctionsStateMachine<Commands, Queries>);
+  },
 ): Promise<FunctionsNode<Commands, Queries>>;
 export function startNode<Command, Result, Query, Answer, Machine = StateMachine<Command, Result, Query, Answer>>(
   options: StartNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
 ): Promise<NodeFor<Command, Result, Query, Answer, Machine>>;
 export async function startNode<Command, Result, Query, Answer>(
-  options: StartNodeOptions<Command, Result, Query, Answer>,
+  given: object,
 ): Promise<RaftNode<Command, Result, Query, Answer>> {
-  checkObject('options', options);
+  checkObject('options', given);
+  // `createNode` turns a definition into an instance.
+  const options = given as StartNodeOptions<Command, Result, Query, Answer>;
   checkOptional('service', options.service ?? undefined, 'function');
   checkOptional('listen', options.listen, 'string');
   checkOptional('logger', options.logger ?? undefined, 'function');

@@ -72,7 +72,7 @@ export interface GrpcTransport extends Transport {
  *   bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' },
  *   storage: fileStorage({ directory: 'data/1' }),
  *   transport: grpcTransport,
- *   stateMachine: counter(),
+ *   stateMachine: counter,
  * });
  * ```
  */

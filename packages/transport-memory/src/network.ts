@@ -83,7 +83,7 @@ export interface MemoryNetwork {
  * const bootstrap = { 1: '1', 2: '2', 3: '3' };
  * const nodes = await Promise.all(
  *   ['1', '2', '3'].map((id) =>
- *     startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter() }),
+ *     startNode({ id, bootstrap, transport, storage: memoryStorage(), stateMachine: counter }),
  *   ),
  * );
  * ```

@@ -46,7 +46,7 @@ const spareConnections = 256;
  *   bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' },
  *   storage: fileStorage({ directory: 'data/1' }),
  *   transport: tcpTransport,
- *   stateMachine: counter(),
+ *   stateMachine: counter,
  * });
  * ```
  */

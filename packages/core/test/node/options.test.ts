@@ -36,9 +36,15 @@ describe('rejects invalid options with an error that names the option', () => {
     [{ groupId: 'room \ud83d' }, 'groupId must not contain a lone surrogate'],
     [{ clusterId: '' }, 'clusterId must have 1 to 64 characters, not 0'],
     [{ groupId: long }, 'groupId must have 1 to 64 characters, not 65'],
+    [{ storage: (() => ({})) as never }, 'storage has no open method: it is a function; call it and pass the result'],
+    [{ stateMachine: (() => ({})) as never }, 'stateMachine has no apply method'],
     [
-      { stateMachine: recorder as never },
-      'stateMachine has no apply method: it is a function; call it and pass the result',
+      {
+        stateMachine: class Machine {
+          apply(): void {}
+        } as never,
+      },
+      'invalid stateMachine: got a class; pass an instance, or a function that creates one',
     ],
     [{ bootstrap: { 2: 'h:1' } }, 'bootstrap must include this node (1)'],
     [{ id: 'toString', bootstrap: { 2: 'h:1' } }, 'bootstrap must include this node (toString)'],

@@ -34,7 +34,7 @@ export type ServedNode = ClusterNode &
  *   bootstrap: { 1: '127.0.0.1:7001' },
  *   storage: fileStorage({ directory: 'data/1' }),
  *   transport: tcpTransport,
- *   stateMachine: counter(),
+ *   stateMachine: counter,
  *   service: nodeService,
  * });
  * ```

@@ -59,8 +59,8 @@ export function validateParts({
     ['storage', storage, 'open'],
     ['transport', transport, 'attach'],
   ] as const) {
-    // Reject functions explicitly, because they inherit an `apply` method.
-    const isFunction = typeof part === 'function';
+    // Every function inherits an `apply` method.
+    const isFunction = typeof part === 'function' && !Object.hasOwn(part, method);
     if (!isFunction && typeof (part as Record<string, unknown> | undefined)?.[method] === 'function') continue;
     const advice = isFunction ? ': it is a function; call it and pass the result' : '';
     throw new InvalidArgumentError(`${option} has no ${method} method${advice}`);

@@ -1,0 +1,62 @@
+import { warnOfMisspeltOptions } from './util/check-options.js';
+import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
+import { InvalidArgumentError } from './errors.js';
+import type { StateMachine } from './state-machine.js';
+import type { NodeFor } from './node/api.js';
+import type { FunctionsNode } from './functions-node.js';
+import { Node } from './node/node.js';
+import { optionNames } from './node/options/option-names.js';
+import type { RaftNodeOptions } from './node/options/options.js';
+
+/**
+ * Creates a member of a Raft group on a transport that you start and close, so that several groups can share it. For a
+ * single group, use {@link startNode}. The node does nothing until `start` is called.
+ *
+ * `openSession` is available only if the state machine has a `resultCodec` or its results do not need one.
+ * Throws {@link InvalidArgumentError} for invalid options.
+ */
+export function createNode<
+  Command = Uint8Array,
+  Result = unknown,
+  Query = unknown,
+  Answer = unknown,
+  Machine = StateMachine<Command, Result, Query, Answer>,
+>(
+  options: RaftNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
+): NodeFor<Command, Result, Query, Answer, Machine>;
+export function createNode<Commands, Queries>(
+  options: Omit<
+    RaftNodeOptions<FunctionCall<Commands>, FunctionResult<Commands>, FunctionCall<Queries>, FunctionResult<Queries>>,
+    'stateMachine'
+  > & {
+    /** A definition, such as the result of {@link defineTables}. The node creates its own instance. */
+    readonly stateMachine: () => FunctionsStateMachine<Commands, Queries>;
+  },
+): FunctionsNode<Commands, Queries>;
+// The general signature is both first and last: `any` selects the first one, and `Parameters` reads the last one.
+export function createNode<
+  Command = Uint8Array,
+  Result = unknown,
+  Query = unknown,
+  Answer = unknown,
+  Machine = StateMachine<Command, Result, Query, Answer>,
+>(
+  options: RaftNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
+): NodeFor<Command, Result, Query, Answer, Machine>;
+export function createNode(given: { readonly stateMachine: unknown }): object {
+  warnOfMisspeltOptions<object>(given, optionNames);
+  const options = isFactory(given.stateMachine) ? { ...given, stateMachine: instanceOf(given.stateMachine) } : given;
+  return new Node(options as RaftNodeOptions<unknown, unknown, unknown, unknown>);
+}
+
+/** A function with its own `apply` method is a state machine. */
+const isFactory = (value: unknown): value is () => unknown =>
+  typeof value === 'function' && !Object.hasOwn(value, 'apply');
+
+function instanceOf(factory: () => unknown): unknown {
+  if ('apply' in Object(factory.prototype))
+    throw new InvalidArgumentError(
+      'invalid stateMachine: got a class; pass an instance, or a function that creates one',
+    );
+  return factory();
+}
