@@ -60,10 +60,9 @@ export async function testInstalls(directory, env) {
 
   shell(directory, `git clone --quiet --depth 1 "${pathToFileURL(root).href}" clone`);
 
-  // Each install from Git builds the project, so run only the command that includes the others.
-  const gitInstall = block('docs/coordination/getting-started.md', 'git+file:');
-  for (const page of ['README.md', installing])
-    assert.ok(gitInstall.includes(block(page, 'git+file:')), `${page} has a different command to install from Git`);
+  const gitInstall = block(installing, 'git+file:');
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  assert.ok(readme.includes(gitInstall), 'README.md has a different command to install from Git');
   const fromGit = install('from-git', gitInstall);
   await useLibrary(fromGit, 'raft-for-typescript');
   shell(fromGit, block(installing, 'npm ci'));

@@ -1,0 +1,88 @@
+// Follows the five pages under "Start here" in docs/README.md, in one application that is installed from real tarballs.
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { launch } from '../process/support/programs.js';
+import type { RunningProgram } from '../process/support/programs.js';
+import { read, root } from '../repo/files.js';
+import { stopAfterTest, temporaryDirectory } from '../support/cleanup.js';
+import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
+import { blocksOf } from './documents.js';
+
+const pages = ['first-state-machine', 'tables', 'table-recipes', 'running-a-service', 'changing-state-machines'];
+const ids = ['1', '2', '3'];
+
+async function shell(cwd: string, commands: string): Promise<string> {
+  const env = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', NO_COLOR: '1' };
+  const outcome = await launch('/bin/sh', ['-ec', commands], { cwd, env }).ended;
+  expect(outcome, `${commands}\n${outcome.stdout}\n${outcome.stderr}`).toMatchObject({ code: 0 });
+  return outcome.stdout;
+}
+
+async function stop(programs: readonly RunningProgram[]): Promise<void> {
+  for (const program of programs) program.kill('SIGINT');
+  for (const { ended } of programs) expect(await ended).toMatchObject({ code: 0 });
+}
+
+test('the first five pages work as typed', { timeout: 900_000 }, async (context) => {
+  if (!isLong) context.skip('packs every package and installs from npm; use pnpm test:long');
+  const folder = temporaryDirectory();
+  const cwd = join(folder, 'my-app');
+  await shell(root, blocksOf('docs/library/installing.md')[0]!.text.replaceAll('../', `${folder}/`));
+  // A fresh checkout of the application installs without the clone.
+  expect(await readFile(join(cwd, 'package.json'), 'utf8')).toContain('"file:vendor/raft-core-');
+  await shell(cwd, 'npm ci');
+
+  const base = await freeBasePort();
+  const blocks = pages
+    .flatMap((page) => blocksOf(`docs/library/${page}.md`))
+    .map((block) => ({ ...block, text: block.text.replaceAll(/:70[12](\d)/g, (_, id) => `:${base + Number(id)}`) }));
+  // The flag fails if two pages use the same file name.
+  for (const { file, text } of blocks) if (file) await writeFile(join(cwd, file), text, { flag: 'wx' });
+  for (const { file, text } of blocks.filter(({ runs }) => runs)) {
+    const promised = [...text.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
+    expect(await shell(cwd, `npx tsx ${file}`)).toBe(promised.join(''));
+  }
+
+  // `npx tsx` would put two more processes between the test and the server that it signals.
+  const start = (...args: string[]): RunningProgram =>
+    stopAfterTest(launch(process.execPath, ['--import', 'tsx', ...args], { cwd }));
+  const members = ids.map((id) => start('member.ts', id));
+  const balances = await Promise.all(members.map(async (member) => (await member.says(/ada has (\d)/))[1]));
+  expect(balances.toSorted()).toEqual(['1', '2', '3']);
+  await stop(members);
+
+  const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
+  const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
+  await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
+  await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
+
+  const [first = '', query = '', backup = '', restored = ''] = blocks
+    .filter(({ path, language }) => path.endsWith('running-a-service.md') && language === 'sh')
+    .map(({ text }) => text);
+  const [exports] = first.split('\n');
+  const type = async (commands: string): Promise<string> => {
+    const output = await shell(cwd, `${exports}\n${commands}`);
+    for (const [, line] of commands.matchAll(/ # (.*)/g)) expect(output.split('\n')).toContain(line);
+    return output;
+  };
+  const servers = ids.map((id) => start('server.ts', id));
+  await type(first);
+
+  const server = join(cwd, 'server.ts');
+  await writeFile(server, (await readFile(server, 'utf8')).replace('./v1.ts', './v2.ts'));
+  for (const [at, id] of ids.entries()) {
+    await stop([servers[at]!]);
+    servers[at] = start('server.ts', id);
+    await servers[at].says(/leader/);
+  }
+  await expect.poll(() => type('npx raft-client status'), { timeout: 60_000 }).toContain('version 2 is active');
+  await type(query);
+
+  await type(backup);
+  await stop(servers);
+  await shell(cwd, 'mv data data.old');
+  await Promise.any(ids.map((id) => start('server.ts', id, 'monday.backup').says(/backup_restored/)));
+  await type(restored);
+});
