@@ -1,7 +1,7 @@
 // TypeDoc's options for `pnpm docs:api`: the reference of every public entry point.
 import { join, posix, resolve } from 'node:path';
 import { packages, root } from '../packages.mjs';
-import { audiences, exportsOf } from './audiences.mjs';
+import { applications, audiences, exportsOf } from './audiences.mjs';
 
 /** @import { Application, Reflection } from './typedoc.js' */
 
@@ -78,9 +78,33 @@ function groupByAudience({ converter }) {
         .flatMap((audience) => suffixes.map((suffix) => new Group(audience + suffix, module)))
         .map((group) => Object.assign(group, { children: children.filter((child) => titleOf(child) === group.title) }))
         .filter((group) => group.children.length > 0);
+      // An entry point exports first what an application needs first.
+      const names = exported.map(({ name }) => name);
+      const main = module.groups.find(({ title }) => title === applications);
+      main?.children.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
     }
   });
 }
+
+/**
+ * Opens a function's page with its description and example. TypeDoc would put them below the signature, and repeat them
+ * for each overload.
+ * @param {Application} app
+ */
+function describeFunctionsOnce({ converter }) {
+  converter.on('end', ({ project }) => {
+    for (const exported of project.children.flatMap((module) => module.children ?? [])) {
+      const { signatures = [] } = exported;
+      const comment = signatures[0]?.comment;
+      if (comment === undefined) continue;
+      exported.comment ??= comment;
+      for (const signature of signatures) if (textOf(signature) === textOf(exported)) signature.comment = undefined;
+    }
+  });
+}
+
+/** @param {Reflection} reflection */
+const textOf = ({ comment }) => comment?.summary.map(({ text }) => text).join('');
 
 export default {
   name: 'Raft for TypeScript',
@@ -99,8 +123,9 @@ export default {
   externalSymbolLinkMappings: { '@types/node': { '"tls".connect': 'https://nodejs.org/api/tls.html' } },
   readme: 'none',
   navigation: { includeGroups: true, includeFolders: false },
+  useFirstParagraphOfCommentAsSummary: true,
   searchInComments: true,
   treatWarningsAsErrors: true,
-  plugin: [nameModules, resolveLinksInCore, groupByAudience],
+  plugin: [nameModules, resolveLinksInCore, groupByAudience, describeFunctionsOnce],
   out: join(root, 'reports/api'),
 };

@@ -4,6 +4,9 @@ export interface Reflection {
   name: string;
   project: Project;
   groups?: Group[];
+  children?: Reflection[];
+  signatures?: Reflection[];
+  comment?: { summary: { text: string }[] } | undefined;
 }
 
 export interface Group {
