@@ -86,6 +86,16 @@ const blocks = manual
 const programs = blocks.filter(({ runs }) => runs);
 let folder: string;
 
+/** The variables that a doc comment's example can use if it has no imports. */
+const fragmentScope = `
+import { type Database, startNode } from '@raft/core';
+import { joinCluster } from '@raft/embedded';
+import { game, type tables } from './game.js';
+declare const db: Database<typeof tables>;
+const node = await startNode({ id: '1', storage: null!, transport: null!, stateMachine: game });
+const { app } = await joinCluster({ stateMachine: game });
+`;
+
 beforeAll(async () => {
   // Compile outside the repository against the built packages, as a user would.
   folder = await mkdtemp(join(tmpdir(), 'raft-docs-'));
@@ -97,11 +107,15 @@ beforeAll(async () => {
   for (const [name, text] of referenceChecks()) await save(`workspace/reference/${name}.ts`, text);
   for (const { path, line, file = `line-${line}.ts`, text } of blocks) await save(join('workspace', path, file), text);
   const examples = docCommentExamples();
-  for (const { path, line, text } of examples)
-    await save(`workspace/comments/${path.replaceAll('/', '_')}-line-${line}.ts`, text);
-  // Other examples import the state machine from the example of `defineStateMachine`.
-  const counter = examples.find(({ path }) => path.endsWith('/define-state-machine.ts'));
-  await save('workspace/comments/counter.ts', counter?.text ?? expect.unreachable('defineStateMachine has no example'));
+  for (const { path, line, text } of examples) {
+    const program = text.includes('import ') ? text : `${fragmentScope}${text}`;
+    await save(`workspace/comments/${path.replaceAll('/', '_')}-line-${line}.ts`, program);
+  }
+  // Other examples import these definitions.
+  for (const [name, source] of Object.entries({ counter: 'define-state-machine', game: 'define-tables' })) {
+    const example = examples.find(({ path }) => path.endsWith(`/${source}.ts`));
+    await save(`workspace/comments/${name}.ts`, example?.text ?? expect.unreachable(`${source}.ts has no example`));
+  }
   for (const [path, heading, from, type] of tables) {
     const names = type.match(/(?<!\.)\b(?!Exclude)[A-Z]\w+/g)?.join(', ');
     const rows = namesInTables(path, heading).map((name) => `${name}: true`);

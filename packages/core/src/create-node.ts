@@ -9,11 +9,28 @@ import { optionNames } from './node/options/option-names.js';
 import type { RaftNodeOptions } from './node/options/options.js';
 
 /**
- * Creates a member of a Raft group on a transport that you start and close, so that several groups can share it. For a
- * single group, use {@link startNode}. The node does nothing until `start` is called.
+ * Creates a member of a Raft group on a transport that several groups can share. For one group, use {@link startNode}.
  *
- * `openSession` is available only if the state machine has a `resultCodec` or its results do not need one.
+ * You start and close the transport, and the node does nothing until `start` is called. `openSession` is available only
+ * if the state machine has a `resultCodec` or its results do not need one.
+ *
  * Throws {@link InvalidArgumentError} for invalid options.
+ *
+ * @example
+ * ```ts
+ * import { createNode } from '@raft/core';
+ * import { fileStorage } from '@raft/storage-file';
+ * import { tcpTransport } from '@raft/transport-tcp';
+ * import { game } from './game.js'; // see defineTables
+ *
+ * const bootstrap = { 1: '127.0.0.1:7001' };
+ * const transport = tcpTransport({ nodeId: '1', clusterId: 'raft', listen: bootstrap[1] });
+ * await transport.start();
+ * for (const groupId of ['east', 'west']) {
+ *   const storage = fileStorage({ directory: `data/${groupId}` });
+ *   await createNode({ id: '1', groupId, bootstrap, storage, transport, stateMachine: game }).start();
+ * }
+ * ```
  */
 export function createNode<
   Command = Uint8Array,

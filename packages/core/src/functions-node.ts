@@ -7,34 +7,75 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
   'propose' | 'proposeMany' | 'read' | 'subscribe' | 'openSession'
 > {
   /**
-   * Like {@link RaftNode.propose}. If the function throws, rejects with a {@link CommandRejectedError} that wraps the
-   * thrown value.
+   * Replicates the command `[name, ...arguments]`, and resolves with its result once it is committed and applied on
+   * this node. A follower forwards it to the leader.
+   *
+   * If the command throws, rejects with {@link CommandRejectedError}, whose `cause` is a copy of the thrown value.
+   * After {@link UnknownOutcomeError}, the command may have been applied or may still be, so a retry can apply it
+   * twice; `openSession` makes retries safe. {@link RaftNode.propose} lists the other errors.
+   *
+   * @example
+   * ```ts
+   * const score = await node.propose(['win', 'ada']);
+   * ```
    */
   propose<Name extends keyof Commands>(
     command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
     options?: ProposeOptions,
   ): Promise<FunctionResult<Commands, Name>>;
-  /** {@link RaftNode.proposeMany}. Each result has the type that its command's function returns. */
+  /**
+   * Proposes several commands in order, and resolves with their results. They are not atomic: each has its own outcome.
+   * See {@link RaftNode.proposeMany} for the errors.
+   */
   proposeMany<const Calls extends readonly FunctionCall<Commands>[]>(
     commands: Calls,
     options?: ProposeOptions,
   ): Promise<{ -readonly [Position in keyof Calls]: FunctionResult<Commands, Calls[Position][0] & keyof Commands> }>;
-  /** {@link RaftNode.read} */
+  /**
+   * Runs the query `[name, ...arguments]` on this node, and resolves with its result. By default, it sees every write
+   * acknowledged before the call ({@link ReadLevel}).
+   *
+   * Rejects with what the query throws, or with {@link TimeoutError} if no leader confirms the read in time.
+   * {@link RaftNode.read} lists the other errors.
+   *
+   * @example
+   * ```ts
+   * const top = await node.read(['top']);
+   * ```
+   */
   read<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     options?: ReadOptions,
   ): Promise<FunctionResult<Queries, Name>>;
-  /** {@link RaftNode.subscribe} */
+  /**
+   * Calls `listener` with the query's result once this node has caught up, and again whenever the result changes.
+   * Intermediate results can be skipped. Returns the function that ends the subscription.
+   *
+   * If the query throws, `onError` gets the thrown value, and the subscription continues. Throws
+   * {@link InvalidArgumentError} or {@link NodeStoppedError}.
+   *
+   * @example
+   * ```ts
+   * const unsubscribe = node.subscribe(['top'], (top) => console.log(top));
+   * ```
+   */
   subscribe<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
     options?: SubscribeOptions,
   ): () => void;
-  /** {@link RaftNode.openSession} */
+  /**
+   * Opens a session, whose `propose` retries after an unknown outcome and applies each command at most once. Close it
+   * after use. Throws like {@link RaftNode.propose}.
+   */
   openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;
 }
 
 export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Commands>, unknown>, 'propose'> {
+  /**
+   * Like the node's `propose`, but retries until the deadline when the outcome is unknown, and applies the command at
+   * most once. See {@link Session.propose} for the errors.
+   */
   propose<Name extends keyof Commands>(
     command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
     options?: CallOptions,

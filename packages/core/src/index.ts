@@ -1,6 +1,10 @@
-// The section comments group the API reference. See scripts/site/audiences.mjs.
+// The section comments group the API reference, which lists functions in this order. See scripts/site/audiences.mjs.
 
 // For applications.
+export { defineTables } from './definitions/tables/define-tables.js';
+export { table } from './definitions/tables/table.js';
+export { startNode } from './start-node.js';
+export { structuredCodec } from './serializer/structured-codec.js';
 export { defineStateMachine } from './definitions/single/define-state-machine.js';
 export type {
   ArgumentsOf,
@@ -22,8 +26,6 @@ export type {
   ObjectQueries,
   ObjectsDefinition,
 } from './definitions/objects/types.js';
-export { defineTables } from './definitions/tables/define-tables.js';
-export { table } from './definitions/tables/table.js';
 export type {
   Database,
   IndexValue,
@@ -37,8 +39,6 @@ export type {
   TablesState,
   TableWriter,
 } from './definitions/tables/types.js';
-export { structuredCodec } from './serializer/structured-codec.js';
-export { startNode } from './start-node.js';
 export type { StartNodeOptions, TransportOptions } from './start-node.js';
 export type { FunctionsNode, FunctionsSession } from './functions-node.js';
 export { createNode } from './create-node.js';

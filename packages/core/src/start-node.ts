@@ -43,28 +43,31 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
 }
 
 /**
- * Starts a node and its transport. Stopping the node also closes the transport, so use {@link createNode} if several
- * groups share one.
+ * Starts a member of a cluster, with the state machine, storage and transport that you choose.
  *
- * Throws the errors of {@link createNode}, {@link Transport.start} and {@link RaftNode.start}. Nothing is left running
- * after a failure.
+ * Resolves without waiting for an election: calls wait for a leader until they time out. Stopping the node also closes
+ * the transport, so use {@link createNode} if several groups share one. For discovery, locks and cron jobs, use
+ * `joinCluster` of `@raft/embedded`.
+ *
+ * Throws {@link InvalidArgumentError}, {@link StorageError}, {@link TransportError} or {@link NodeStoppedError}, and
+ * leaves nothing running.
  *
  * @example
  * ```ts
  * import { startNode } from '@raft/core';
  * import { fileStorage } from '@raft/storage-file';
  * import { tcpTransport } from '@raft/transport-tcp';
- * import { counter } from './counter.js'; // see defineStateMachine
+ * import { game } from './game.js'; // see defineTables
  *
  * const node = await startNode({
  *   id: '1',
  *   bootstrap: { 1: '127.0.0.1:7001' },
  *   storage: fileStorage({ directory: 'data/1' }),
  *   transport: tcpTransport,
- *   stateMachine: counter,
+ *   stateMachine: game,
  * });
- * await node.propose(['add', 5]);
- * console.log(await node.read(['count']));
+ * await node.propose(['win', 'ada']);
+ * console.log(await node.read(['top']));
  * await node.stop();
  * ```
  */

@@ -24,12 +24,15 @@ interface WithMachine<Machine> {
 }
 /** @inline */
 interface WithApp<Machine> {
+  /** Your state machine's `propose`, `read` and `subscribe`. They work on every instance, whether it leads or not. */
   readonly app: App<Machine>;
 }
 
 /**
- * Starts this instance's node, with storage, TCP and the key-value store. Resolves without waiting for the other
- * instances: calls wait for a leader until they time out.
+ * Starts this instance's node, with storage, TCP, discovery, and a key-value store with locks and cron jobs.
+ *
+ * To choose the storage and transport yourself, use `startNode` of `@raft/core`. Resolves without waiting for the other
+ * instances: calls wait for a leader until they time out. With `stateMachine`, the result also has `app`.
  *
  * Throws `InvalidArgumentError`, `StorageError`, `TransportError` or, if the node fails while it
  * starts, `NodeStoppedError`, and leaves nothing running.

@@ -55,7 +55,8 @@ export interface JoinOptions {
   readonly id?: NodeId | number | undefined;
   /**
    * All members, including this one, as `'1=a:7001,2=b:7001,3=c:7001'` or as addresses by id. Must be the same on every
-   * instance. Default: a single node that opens no port.
+   * instance. Use this for fixed members, and `discover` if instances come and go. `startNode` calls this option
+   * `bootstrap`. Default: a single node that opens no port.
    */
   readonly peers?: string | Readonly<Record<NodeId, Address>> | undefined;
   /**
@@ -125,19 +126,21 @@ export interface JoinOptions {
    */
   readonly maxMemoryBytes?: number | undefined;
   /**
-   * Your own state machine, or a function that creates it, to replicate next to the key-value store. Use it through
-   * `cluster.app`. Once every member has started with it, none can start without it. With `thread`, it must be the URL
-   * of a module that has it as its default export.
+   * Your own definition, such as the result of `defineTables`, or a handwritten state machine. It is replicated next to
+   * the key-value store. Use it through `cluster.app`. Once every member has started with it, none can start without
+   * it. With `thread`, it must be the URL of a module that has it as its default export.
    */
   readonly stateMachine?: AppStateMachine | URL | undefined;
   /**
-   * Versions the commands of `stateMachine`, for when a command's behavior changes but its name does not. Default: the
-   * state machine's own `commandVersions`. With `thread`, set it on the state machine instead.
+   * Versions the commands of a handwritten `stateMachine`, for when a command's behavior changes but its name does not.
+   * In a definition, use `version` instead. This is unrelated to `commandVersion`, which is for the key-value store.
+   * Default: the state machine's own `commandVersions`. With `thread`, set it on the state machine instead.
    */
   readonly commandVersions?: CommandVersions<never> | undefined;
   /**
    * Uses this command version of the key-value store and no higher one, so that the cluster can be rolled back to an
-   * earlier release. Default: 1, and higher once a feature needs it.
+   * earlier release. For your own commands, use the definition's `version`, or `commandVersions`. Default: 1, and
+   * higher once a feature needs it.
    */
   readonly commandVersion?: number | undefined;
   /**
@@ -316,7 +319,7 @@ function checkThread(options: JoinOptions): void {
   }
   if (thread === true && options.commandVersions !== undefined) {
     throw new InvalidArgumentError(
-      'cannot pass commandVersions to a thread: set it on the state machine, as in defineStateMachine({ commandVersions })',
+      'cannot pass commandVersions to a thread: set it on the state machine or in its definition',
     );
   }
   if (thread === true && stateMachine !== undefined && !(stateMachine instanceof URL)) {

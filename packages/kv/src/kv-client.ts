@@ -190,7 +190,10 @@ export class KvClient extends ClusterClient {
   // The conditional overloads of `set` and `delete` are generic so that a test double which implements only the plain
   // form remains assignable to `Pick<KvClient, 'set' | 'delete'>`.
 
-  /** Sets the value if the condition holds; otherwise resolves with the current value. */
+  /**
+   * Sets the value if `ifRevision` or `ifAbsent` holds; otherwise resolves with the current value. To compare with a
+   * value instead, use `compareAndSet`.
+   */
   set<Options extends SetOptions & SetCondition>(
     key: Bytes,
     value: Bytes,
@@ -291,7 +294,10 @@ export class KvClient extends ClusterClient {
     return this.#transactions.run(transaction, options);
   }
 
-  /** Sets the value if `expected` holds; otherwise resolves with the current value. */
+  /**
+   * Sets the value if `expected` holds; otherwise resolves with the current value. Use this to compare with a value. To
+   * compare with a revision, prefer `set` with `ifRevision`, which also accepts a TTL or a lease.
+   */
   async compareAndSet(
     key: Bytes,
     expected: Expected,

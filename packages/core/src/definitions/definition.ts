@@ -60,7 +60,7 @@ export function checkReservedNames({ commands, queries }: AnyDefinition, allowed
     throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
 }
 
-/** The traits that `defineStateMachine` and `defineObjects` have in common. `commands` includes the built-in ones. */
+/** The traits that all definitions have in common. `commands` includes the built-in ones. */
 export function definitionTraits(definition: object, commands: object): Omit<MachineTraits, 'identity'> {
   return {
     commandNames: {

@@ -7,7 +7,7 @@ import type { Model } from './model.js';
 import { chainOf, versionOf, withChain } from './versions/chain.js';
 import { createVersionedMachine } from './versions/machine.js';
 
-/** Returns what `defineStateMachine` and `defineObjects` return. Throws if the model's version fields are invalid. */
+/** Returns what `defineTables` and the other two APIs return. Throws if the model's version fields are invalid. */
 export function factoryOf(createModel: () => Model): () => object {
   const model = createModel();
   const chain = chainOf(model);

@@ -8,7 +8,7 @@ import type { SortedPages } from './keyed/sorted-pages.js';
 import type { Schema } from './tables/schema.js';
 import type { StateFunctions, StateMachineDefinition } from './types.js';
 
-/** The argument of `defineStateMachine` or `defineObjects`, without its types. */
+/** The fields that the `define` functions have in common, without their types. */
 export interface AnyDefinition extends StateMachineDefinition<
   unknown,
   StateFunctions<unknown>,

@@ -33,7 +33,10 @@ export interface FunctionsStateMachine<Commands, Queries> extends StateMachine<
   readonly functions?: { readonly commands: Commands; readonly queries: Queries };
 }
 
-/** Creates a state machine in its initial state. Pass it to `joinCluster` or `connect`, or to the next version as `previous`. */
+/**
+ * A definition: a function that creates a state machine in its initial state. Pass it to `startNode`, `joinCluster` or
+ * `connect`, or to the next version as `previous`.
+ */
 export type StateMachineFactory<State, Commands, Queries> = (() => FunctionsStateMachine<Commands, Queries>) & {
   /** Exists only at the type level, so that the compiler can check the next version's migration. */
   readonly state?: State;

@@ -213,7 +213,7 @@ export interface SnapshotInfo {
   readonly term: Term;
 }
 
-/** A member of a Raft group. Created by {@link createNode}. */
+/** A member of a Raft group. Created by {@link startNode} or {@link createNode}. */
 export interface RaftNode<Command, Result, Query, Answer> {
   readonly id: NodeId;
   /** The codecs of the node's state machine, for code that serves remote clients. */
@@ -275,7 +275,7 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * the thrown value, and the subscription continues. Errors of the listener are logged. Returns the function that ends
    * the subscription. Throws {@link InvalidArgumentError} or {@link NodeStoppedError}.
    *
-   * With {@link defineObjects}, a batch reruns only the queries of the keys that it writes.
+   * With {@link defineTables} and {@link defineObjects}, a batch reruns only the queries that it can affect.
    */
   subscribe(
     query: Query,
@@ -301,6 +301,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * the new membership once it is committed. A node that does not lead forwards the call to the leader (option
    * `forward`). Throws {@link MembershipError}, {@link InvalidArgumentError}, {@link NotLeaderError} (also if the
    * leader's version does not accept forwarded calls), and like {@link RaftNode.propose}.
+   *
+   * Use this in a member's own process. A remote client makes the same change with `changeMembers`.
    */
   changeMembership(change: MembershipChange, options?: MembershipOptions): Promise<Membership>;
   /** Previews a change without applying it. Leader only. Throws the errors that the change would throw immediately. */
@@ -580,7 +582,7 @@ export interface BackupOrigin {
   readonly clusterUuid: string;
   readonly groupId: GroupId;
   readonly nodeId: NodeId;
-  /** The command names of `defineStateMachine` or `defineObjects`. Empty for other state machines. */
+  /** The command names of a definition. Empty for other state machines. */
   readonly commands: readonly string[];
   readonly stale: boolean;
 }

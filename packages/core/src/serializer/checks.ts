@@ -88,7 +88,7 @@ export class ValueChecks {
 
   needStructured(path: Path, kind: string): void {
     if (!this.#allowsStructured)
-      throw this.unsupported(path, kind, 'pass `codec: structuredCodec()` from @raft/core to defineStateMachine');
+      throw this.unsupported(path, kind, 'add `codec: structuredCodec()` from @raft/core to the definition');
     this.isStructured = true;
   }
 

@@ -4,6 +4,8 @@ const MIN_INSERTIONS = 1024;
 const NONE: unique symbol = Symbol('none');
 
 /**
+ * Shared by the Raft packages, and not meant for applications.
+ *
  * A Map for thousands of insertions and deletions per second.
  *
  * When V8 rehashes a Map, it links the old table to its replacement. Once one table is promoted to the old generation,

@@ -3,7 +3,11 @@ import type { Message } from '../messages.js';
 /** Approximate overhead in bytes of a message, entry or command, used for limits. */
 const headerBytes = 64;
 
-/** Estimates a message's size in bytes, in memory and on the wire. Used for queue limits and flow control. */
+/**
+ * Shared by the Raft packages, and not meant for applications.
+ *
+ * Estimates a message's size in bytes, in memory and on the wire. Used for queue limits and flow control.
+ */
 export function messageBytes(message: Message): number {
   switch (message.type) {
     case 'appendEntries':
@@ -27,6 +31,8 @@ function sum(items: readonly { readonly data: Uint8Array }[]): number {
 }
 
 /**
+ * Shared by the Raft packages, and not meant for applications.
+ *
  * Whether a message may be large (entries, commands, snapshots) or must stay ordered with such messages. All other
  * messages are small and maintain leadership, so a transport should not queue them behind bulk messages.
  */

@@ -26,6 +26,7 @@ async function start(definition = {}, wrap = (inner: StateMachine): object => in
 test.each<[string, (db: Db) => unknown]>([
   ['refused', () => JSON.parse('refused')],
   ['cannot store b["k"]: row.at is', (db) => void (db.b.set('k', {}).at = new Date(0))],
+  ['structuredCodec()` from @raft/core to the definition', (db) => db.b.set('k', { at: new Date(0) })],
   ['cannot store b["k"]: row.n is Infinity', (db) => db.b.set('k', { n: Infinity })],
   ['more than 100 levels', (db) => db.b.set('k', JSON.parse('['.repeat(101) + ']'.repeat(101)))],
   ['contains itself', (db) => void (db.b.set('k', {}).self = db.b.get('k'))],
@@ -289,4 +290,13 @@ test('an alarm that throws changes nothing, and does not delay other rows', asyn
   await write((db) => db.a.set('bad', { n: 0 }));
   await t.clock.advance(4000);
   expect(await read((db) => db.a.get('x').n)).toBe(4);
+});
+
+test.each([
+  ['alarms.b.at must return milliseconds', { at: () => 'soon', run() {} }],
+  ['alarms.b.run', { at: () => 0, run: () => Promise.resolve() }],
+])('an error of an alarm names its table: %s', async (message, alarm) => {
+  await start({ alarms: { b: alarm } });
+  await write((db) => db.b.set('x', {}));
+  await expect(t.propose('1', '$alarm', 'b/x')).rejects.toThrow(message);
 });

@@ -5,7 +5,7 @@ import type { Client, FunctionsClient } from '@raft/service';
 // oxlint-disable-next-line typescript/no-explicit-any -- Commands are both arguments and results, so only `any` fits all.
 export type AnyStateMachine = Pick<StateMachine<any, any, any, any>, 'apply' | 'query' | 'snapshot' | 'restore'>;
 
-/** A state machine, or a function that creates one, such as the result of `defineStateMachine`. */
+/** A state machine, or a function that creates one, such as the result of `defineTables`. */
 export type AppStateMachine = AnyStateMachine | (() => AnyStateMachine);
 
 /** `cluster.app`, with the command and query types of `Machine`. */

@@ -120,6 +120,8 @@ export class ClusterClient {
    * Changes the membership in one joint consensus change. New voters catch up first, which may exceed the default
    * timeout. Set `expected` to the index of the starting membership to make retries safe. Can also reject with
    * `RAFT_CHANGE_IN_PROGRESS`, `RAFT_CONFIGURATION_CONFLICT`, `RAFT_LEARNER_BEHIND` or `RAFT_MEMBER_UNREACHABLE`.
+   *
+   * Use this from a client. A node makes the same change with `changeMembership`.
    */
   async changeMembers(change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
     const { logger } = this.#dispatcher.options;

@@ -70,20 +70,54 @@ export interface Client<Command, Result, Query, Answer> extends ClusterClient {
   readonly lastWriteIndex: LogIndex;
 }
 
-/** A {@link Client} for a state machine from `defineStateMachine`: each call has the result type of its function. */
+/** A {@link Client} for a definition: each call has the result type of its function. */
 export interface FunctionsClient<Commands, Queries>
   extends ClusterClient, Pick<Client<never, never, never, never>, 'lastWriteIndex'> {
-  /** See {@link Client.propose}. */
+  /**
+   * Replicates the command `[name, ...arguments]`, and resolves with its result. It is retried until the deadline, and
+   * applied at most once.
+   *
+   * Rejects with `RAFT_COMMAND_REJECTED` if the command throws. If the definition has a `version`, the thrown error's
+   * `code` is in `error.cause.code`. After `RAFT_TIMEOUT`, the command was not applied. After `RAFT_UNKNOWN_OUTCOME`,
+   * it may have been applied or may still be. {@link Client.propose} lists the other errors.
+   *
+   * @example
+   * ```ts
+   * const score = await app.propose(['win', 'ada']);
+   * ```
+   */
   propose<Name extends keyof Commands>(
     command: readonly [Name, ...ArgumentsOf<Commands[Name]>],
     options?: CallOptions,
   ): Promise<FunctionResult<Commands, Name>>;
-  /** See {@link Client.read}. */
+  /**
+   * Runs the query `[name, ...arguments]`, and resolves with its result. By default, it sees every write acknowledged
+   * before the call.
+   *
+   * Rejects with `RAFT_INVALID_ARGUMENT` if the query throws, and with `RAFT_TIMEOUT` if no leader responds in time.
+   * {@link ClusterClient} lists the other errors.
+   *
+   * @example
+   * ```ts
+   * const top = await app.read(['top']);
+   * ```
+   */
   read<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     options?: ReadOptions,
   ): Promise<FunctionResult<Queries, Name>>;
-  /** See {@link Client.subscribe}. */
+  /**
+   * Calls `listener` with the query's current result, and again whenever the result changes. Intermediate results can
+   * be skipped. Returns the function that ends the subscription.
+   *
+   * If the query throws, `onError` gets the error, and the subscription continues. It also survives a lost connection.
+   * Throws `RAFT_INVALID_ARGUMENT`, or `RAFT_ABORTED` if the client is closed. See {@link Client.subscribe}.
+   *
+   * @example
+   * ```ts
+   * const unsubscribe = app.subscribe(['top'], (top) => console.log(top));
+   * ```
+   */
   subscribe<Name extends keyof Queries>(
     query: readonly [Name, ...ArgumentsOf<Queries[Name]>],
     listener: (value: FunctionResult<Queries, Name>, previous: FunctionResult<Queries, Name> | undefined) => unknown,
@@ -92,23 +126,26 @@ export interface FunctionsClient<Commands, Queries>
 }
 
 export interface StateMachineClientOptions<Machine> extends ClientOptions {
-  /** The state machine that the nodes run, or its factory. The client uses only its codecs and types. */
+  /** The definition or state machine that the nodes run. The client uses only its codecs and types. */
   readonly stateMachine: Machine | (() => Machine);
 }
 
 /**
- * Returns a client, which connects with its first call. Throws {@link InvalidArgumentError} for invalid options.
+ * Returns a client for nodes that run `startNode` with `service: nodeService`.
+ *
+ * It connects with its first call. For a cluster from `joinCluster`, use `connectCluster` of `@raft/embedded`.
+ * Throws {@link InvalidArgumentError} for invalid options.
  *
  * @example
  * ```ts
  * import { connect } from '@raft/service';
  * import { tcpConnector } from '@raft/transport-tcp';
- * import { counter } from './counter.js'; // see defineStateMachine
+ * import { game } from './game.js'; // see defineTables
  *
  * const connector = tcpConnector({ clusterId: 'raft' });
- * const client = connect({ peers: { 1: '127.0.0.1:7001' }, connector, stateMachine: counter });
- * await client.propose(['add', 5]);
- * console.log(await client.read(['count']));
+ * const client = connect({ peers: { 1: '127.0.0.1:7001' }, connector, stateMachine: game });
+ * await client.propose(['win', 'ada']);
+ * console.log(await client.read(['top']));
  * client.close();
  * ```
  */

@@ -25,7 +25,10 @@ import { isToken } from '@raft/proto';
 import type { Peers } from './servers.js';
 
 export interface ClientOptions {
-  /** Seed servers, as addresses or addresses by node id. The client discovers the others from them. */
+  /**
+   * Seed servers, as addresses or addresses by node id. Unlike a node's `bootstrap`, this can be any of the members: the
+   * client discovers the others from them.
+   */
   readonly peers: Peers;
   /** Opens channels to the servers. The package of each network transport provides one. */
   readonly connector: Connector;

@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from '../../errors.js';
 
 /** Checks the result of an alarm's `at`. Returns Infinity if there is no deadline. */
-export function checkDeadline(result: unknown): number {
+export function checkDeadline(result: unknown, name: string = 'alarm.at'): number {
   const deadline = result ?? Infinity;
   if (typeof deadline === 'number' && !Number.isNaN(deadline)) return deadline;
   const found = typeof deadline === 'number' ? 'NaN' : typeof deadline;
-  throw new InvalidArgumentError(`alarm.at must return milliseconds since 1970 or undefined, not ${found}`);
+  throw new InvalidArgumentError(`${name} must return milliseconds since 1970 or undefined, not ${found}`);
 }

@@ -290,7 +290,7 @@ class LeaderAlarms {
     if (outcome === 'unknown')
       return this.#schedule(key, deadline, now + POLL_MS, { ...attempts, mayHaveThrown: true });
     const runs = attempts.runs + 1;
-    const problem = `its deadline has not moved after ${STUCK_RUNS} runs; alarm.run must handle everything that is due, or move the deadline to this.now + 1 to continue later`;
+    const problem = `its deadline has not moved after ${STUCK_RUNS} runs; its run function must handle everything that is due, or move the deadline to this.now + 1 to continue later`;
     if (!hasThrown && runs === STUCK_RUNS) this.#report(key, new Error(problem));
     // Commands wait while a large state is copied, so a slow attempt is followed by a long rest.
     const delayMs = Math.max(MIN_RETRY_MS * 2 ** attempts.runs, hasThrown ? RETRY_REST_FACTOR * (now - startedAt) : 0);

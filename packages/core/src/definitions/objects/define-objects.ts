@@ -10,8 +10,10 @@ import { invalidKey, openObjectStore, scopeOfCall } from './store.js';
 import type { ObjectCommands, ObjectQueries, ObjectsDefinition } from './types.js';
 
 /**
- * Like {@link defineStateMachine}, but with one state per key. A call has the form `[name, key, ...arguments]`, and its
- * function receives that key's object. The first command that succeeds on a key creates the object from `initial`.
+ * Defines a state machine with one large document per key. For most applications, use {@link defineTables}.
+ *
+ * It is like {@link defineStateMachine}, but a call has the form `[name, key, ...arguments]`, and its function receives
+ * that key's object. The first command that succeeds on a key creates the object from `initial`.
  * The command `['$delete', key]` and the query `['$keys', options]` are built in.
  *
  * Snapshots stream one object at a time, and a write reruns only the subscriptions of its key.

@@ -9,12 +9,13 @@ import { withAlarm } from '../alarms/command.js';
 import type { CommandContext, DefinitionField, Versioned } from '../versions/types.js';
 
 /**
- * Defines a state machine from plain functions. By default, commands, results and snapshots are encoded as JSON.
- * Returns a factory, because a node needs a new instance each time it starts.
+ * Defines a state machine whose state is one small value. For most applications, use {@link defineTables}.
  *
- * With a `version`, the definition can be replaced by a later one, read the time, and have an alarm.
+ * Pass the result to {@link startNode} or `joinCluster` as `stateMachine`. By default, commands, results and snapshots
+ * are encoded as JSON. With a `version`, the definition can be replaced by a later one, read the time, and have an
+ * alarm.
  *
- * Commands wait while a snapshot encodes the whole state, so use {@link defineObjects} if the state is large.
+ * Commands wait while a snapshot encodes the whole state, and a command that throws is not rolled back.
  * Throws {@link InvalidArgumentError} if the definition is invalid, or its initial state cannot be encoded.
  *
  * @example

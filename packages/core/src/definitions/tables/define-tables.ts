@@ -47,8 +47,11 @@ const fields: readonly TablesField[] = [
 ];
 
 /**
- * Like {@link defineStateMachine}, but the state is tables of rows, with indexes. A command can use any rows, and changes
- * nothing if it throws. Snapshots stream one row at a time, and a subscription reruns only when what it has read changes.
+ * Defines an application's replicated state as tables, with the commands that change them and the queries that read
+ * them.
+ *
+ * Pass the result to {@link startNode} or `joinCluster` as `stateMachine`. Commands must be deterministic. A command
+ * can use any rows, and changes nothing if it throws. Every member keeps all rows in memory.
  *
  * Throws {@link InvalidArgumentError} if the definition is invalid.
  *
@@ -56,10 +59,17 @@ const fields: readonly TablesField[] = [
  * ```ts
  * import { defineTables, table } from '@raft/core';
  *
+ * export const tables = { players: table<{ score: number }>().index('byScore', (player) => [player.score]) };
+ *
  * export const game = defineTables({
  *   version: 1,
- *   tables: { players: table<{ score: number }>().index('byScore', (player) => [player.score]) },
- *   commands: { win: (db, name: string) => ++(db.players.get(name) ?? db.players.set(name, { score: 0 })).score },
+ *   tables,
+ *   commands: {
+ *     win(db, name: string) {
+ *       const player = db.players.get(name) ?? db.players.set(name, { score: 0 });
+ *       return ++player.score;
+ *     },
+ *   },
  *   queries: { top: (db) => db.players.list({ index: 'byScore', reverse: true, limit: 10 }).items },
  * });
  * ```
@@ -176,6 +186,6 @@ function alarmCommand(schema: Schema): (db: unknown, id: unknown) => void {
     const { alarm, name = '' } = schema.tableOf(id) ?? {};
     const row = alarm && (db as Database<Tables>)[name]!.get(keyOf(id));
     if (row !== undefined && schema.deadlineOf(id, row) <= this.now)
-      requireSync(alarm!.run.call(this, db as object, row, keyOf(id)), 'alarm.run');
+      requireSync(alarm!.run.call(this, db as object, row, keyOf(id)), `alarms.${name}.run`);
   };
 }

@@ -62,6 +62,9 @@ export class Schema {
 
   /** Infinity if there is no deadline. */
   deadlineOf(id: string, row: object): number {
-    return checkDeadline(requireSync(this.tableOf(id)?.alarm?.at(this.rows.copy(row)), 'alarm.at'));
+    const table = this.tableOf(id);
+    if (table?.alarm === undefined) return Infinity;
+    const name = `alarms.${table.name}.at`;
+    return checkDeadline(requireSync(table.alarm.at(this.rows.copy(row)), name), name);
   }
 }

@@ -9,7 +9,19 @@ type Indexes = ReadonlyMap<string, RowFunction>;
 /** A table may come from another copy of this package. */
 const INDEXES = Symbol.for('raft.tableIndexes');
 
-/** Declares a table of {@link defineTables}, whose keys are strings and whose rows have this type. */
+/**
+ * Declares a table for {@link defineTables}, with string keys and rows of the type `Row`.
+ *
+ * Only the compiler checks that type, so validate untrusted input in your commands. By default, a row must be a JSON
+ * object.
+ *
+ * @example
+ * ```ts
+ * import { table } from '@raft/core';
+ *
+ * const users = table<{ name: string; email: string }>().index('byEmail', (user) => [user.email]);
+ * ```
+ */
 export function table<Row extends object>(): Table<Row>;
 export function table(...extra: unknown[]): object {
   if (extra.length > 0)

@@ -7,8 +7,18 @@ export type IndexValue = readonly (string | number)[];
 /** The result of {@link table}. */
 export interface Table<Row, Indexes = unknown> {
   /**
-   * Returns this table with one more index. `of` returns where a row sorts, or false or undefined to omit the row. It must
-   * depend only on its arguments. Rows with equal values sort by key.
+   * Returns this table with one more index, for `list`. `of` returns where a row sorts, or false or undefined to omit
+   * the row. It must depend only on its arguments. Rows with equal values sort by key. An index does not enforce
+   * uniqueness.
+   *
+   * Throws {@link InvalidArgumentError} if the table already has an index with this name.
+   *
+   * @example
+   * ```ts
+   * import { table } from '@raft/core';
+   *
+   * const messages = table<{ room: string; number: number }>().index('byRoom', (row) => [row.room, row.number]);
+   * ```
    */
   index<Name extends string, const Value extends IndexValue>(
     name: Name,
@@ -27,23 +37,24 @@ type RowOf<Of extends Tables[string]> = NonNullable<Of['types']>['row'];
 type IndexesOf<Of extends Tables[string]> = NonNullable<Of['types']>['indexes'];
 
 export interface ListOptions<Name = string, Match = IndexValue, Bound = string | number> {
-  /** Without an index, rows are in key order. */
+  /** The name of the index that orders the rows. Without an index, rows are in key order. */
   readonly index?: Name;
-  /** The first parts of the index value. */
+  /** Lists only rows whose index value starts with these parts, such as `[room]` for the index `[room, number]`. */
   readonly match?: Match;
-  /** The lowest value of the part that follows `match`, or without an index, the lowest key. */
+  /** The inclusive lower bound of the part that follows `match`, or without an index, of the key. */
   readonly from?: Bound | null | undefined;
-  /** Like `from`, for the exclusive upper bound. */
+  /** The exclusive upper bound of the part that follows `match`, or without an index, of the key. */
   readonly before?: Bound | null | undefined;
   /** The previous page's `next`. */
   readonly after?: string | null | undefined;
   /** Lists the same range from its end. */
   readonly reverse?: boolean | undefined;
-  /** From 1 to 10,000. It has no default, so that no list is cut short silently. */
+  /** The maximum number of rows, from 1 to 10,000. It has no default, so that no list is cut short silently. */
   readonly limit: number;
 }
 
 export interface Page<Row> {
+  /** The rows of this page, each with its key. */
   readonly items: { readonly key: string; readonly row: Row }[];
   /** An opaque, URL-safe string for `after`. Absent on the last page. */
   readonly next?: string;
@@ -51,7 +62,30 @@ export interface Page<Row> {
 
 /** A table, as a query sees it. All rows are copies. */
 export interface TableReader<Row, Indexes> {
+  /**
+   * Returns the row with this key, or undefined. A command can change the row in place, and the change is stored when
+   * the command returns. Throws {@link InvalidArgumentError} if the key is not a string.
+   *
+   * @example
+   * ```ts
+   * const player = db.players.get('ada');
+   * if (player === undefined) throw new Error('no such player');
+   * player.score += 1;
+   * ```
+   */
   readonly get: (key: string) => Row | undefined;
+  /**
+   * Returns at most `limit` rows as `{ items: [{ key, row }], next }`, in the order of their keys or of an index. For
+   * the next page, pass `next` as `after`. A command sees its own changes, and can change the listed rows in place.
+   *
+   * Throws {@link InvalidArgumentError} for invalid options, or if the command or query uses more than 100,000 rows.
+   *
+   * @example
+   * ```ts
+   * const page = db.players.list({ index: 'byScore', reverse: true, limit: 10 });
+   * const names = page.items.map(({ key }) => key);
+   * ```
+   */
   readonly list: <
     Name extends keyof Indexes = never,
     const Match extends Prefix<Indexes[Name]> | readonly [] = readonly [],
@@ -74,9 +108,29 @@ type Widened<Part> = Part extends string ? string : Part extends number ? number
 
 /** A table, as a command sees it. The command may change rows in place. Nothing changes if it throws. */
 export interface TableWriter<Row, Indexes> extends TableReader<Row, Indexes> {
-  /** Stores a copy of the row, and returns that copy. Make later changes to the result, not to the argument. */
+  /**
+   * Inserts or replaces the row with this key. It stores a copy and returns that copy, so make later changes to the
+   * result, not to the argument.
+   *
+   * Throws {@link InvalidArgumentError} if the key is not a string, or the codec cannot store the row. For example, a
+   * `Date` requires {@link structuredCodec}.
+   *
+   * @example
+   * ```ts
+   * const player = db.players.set('ada', { score: 0 });
+   * player.score += 1;
+   * ```
+   */
   readonly set: (key: string, row: Row) => Row;
-  /** Returns whether the row existed. */
+  /**
+   * Deletes the row with this key, and returns whether it existed. Throws {@link InvalidArgumentError} if the key is
+   * not a string.
+   *
+   * @example
+   * ```ts
+   * if (!db.players.delete('ada')) throw new Error('no such player');
+   * ```
+   */
   readonly delete: (key: string) => boolean;
 }
 
@@ -90,16 +144,67 @@ export type ReadonlyDatabase<Of extends Tables> = {
   readonly [Name in keyof Of]: TableReader<Readonly<RowOf<Of[Name]>>, IndexesOf<Of[Name]>>;
 };
 
+/** The argument of {@link defineTables}. */
 export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous> {
-  /** Start with 1. See {@link VersionOptions}, also for `previous` and `automatic`. */
+  /**
+   * A positive integer. Start with 1, and never edit a released definition: add the next version, with `previous`. By
+   * default, the cluster switches to it at one log index, once every member has it. After that, you cannot roll back.
+   */
   readonly version: number;
+  /**
+   * The released definition that this one replaces. It runs all calls until the switch, and is needed to read older
+   * snapshots, backups and log entries. Commands and queries are not inherited, and those that keep their names must
+   * keep their arguments. A new application omits it.
+   *
+   * @example
+   * ```ts
+   * import { defineTables, table } from '@raft/core';
+   * import { game as v1 } from './game.js'; // see defineTables
+   *
+   * export const game = defineTables({
+   *   version: 2,
+   *   previous: v1,
+   *   tables: { players: table<{ score: number; level: number }>().index('byScore', (player) => [player.score]) },
+   *   migrate: { players: (old) => ({ ...old, level: 1 }) },
+   *   commands: {
+   *     win(db, name: string) {
+   *       const player = db.players.get(name) ?? db.players.set(name, { score: 0, level: 1 });
+   *       return ++player.score;
+   *     },
+   *   },
+   *   queries: { top: (db) => db.players.list({ index: 'byScore', reverse: true, limit: 10 }).items },
+   * });
+   * ```
+   */
   readonly previous?: Previous;
+  /**
+   * If false, the cluster stays on `previous` after the deploy, so that you can still roll back. It switches when a
+   * command that `previous` lacks is first used, or when a member starts without this setting. Default true.
+   */
   readonly automatic?: boolean | undefined;
-  /** Encodes calls, results and rows instead of JSON. See {@link StateMachineDefinition.codec}. */
+  /**
+   * Encodes calls, results and rows instead of JSON. Use {@link structuredCodec} for `Date`, `Map`, `Set`, `bigint` and
+   * `Uint8Array`. See {@link StateMachineDefinition.codec}.
+   */
   readonly codec?: Codec<unknown>;
+  /**
+   * The tables by name, each declared with {@link table}. Commands and queries use them as `db.NAME`. A name may
+   * contain only ASCII letters, digits and underscores.
+   */
   readonly tables: Of;
-  /** Deterministic functions that change the tables. A command that throws changes nothing. */
+  /**
+   * Synchronous functions that change the tables. Each receives `db`, followed by the arguments of `propose([name,
+   * ...arguments])`, and its result goes to the caller. A command that throws changes nothing, and the caller gets
+   * `RAFT_COMMAND_REJECTED`.
+   *
+   * Every member runs every command, so it must be deterministic: pass ids and random values as arguments, read the
+   * time from `this.now`, and do no I/O.
+   */
   readonly commands: Commands & ThisType<CommandContext>;
+  /**
+   * Synchronous functions that read the tables, for `read` and `subscribe`. Each receives `db`, which has only `get`
+   * and `list`, followed by the caller's arguments. A query runs on only one member.
+   */
   readonly queries: Queries;
   /**
    * By table: `at` returns a row's deadline, or undefined for none, and `run` is called as a command when that has passed.
@@ -144,7 +249,8 @@ export type Succession<
   readonly [Field in Fields]?: unknown;
 } & {
   /**
-   * By table of `previous`: a function that returns the new form of a row, or how to remove the table.
+   * By table of `previous`: a deterministic function that returns the new form of a row, or how to remove the table. Tables
+   * that are not listed keep their rows. The example of `previous` adds a field.
    *
    * - `'dropIfEmpty'` keeps the cluster on its version while the table has a row. Use it if a command moves the rows to another
    *   table, because a skipped release or an old backup still has them.

@@ -5,7 +5,7 @@ export interface CommandContext {
   /**
    * The leader's wall clock when it appended the command, in milliseconds since 1970, unless the other voters overrule
    * that clock. It is the same on every member and in every replay. If the clock goes back by up to 5 s, as after an
-   * election, this value stalls instead.
+   * election, this value stalls instead. Several commands can have the same value, so order rows by a counter.
    */
   readonly now: number;
 }

@@ -38,7 +38,7 @@ export function pauseLimit(clock: Clock, maxMs: number): PauseLimit {
       if (++values % VALUES_PER_READING === 0) elapsedMs = clock.now() - startedAt;
       if (elapsedMs + expectedMs <= maxMs) return;
       throw new InvalidArgumentError(
-        `the state is too large to encode within ${Math.round(maxMs)} ms, and a longer pause could cause an election; split it into small objects with defineObjects`,
+        `the state is too large to encode within ${Math.round(maxMs)} ms, and a longer pause could cause an election; split it into smaller objects, or into rows with defineTables`,
       );
     };
   };

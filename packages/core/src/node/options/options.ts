@@ -6,8 +6,7 @@ import type { Transport } from '../../transport.js';
 import type { Address, GroupId, NodeId } from '../../types.js';
 
 /**
- * Options for {@link createNode}. A test checks the documented defaults against the actual ones. Error messages use the
- * option names shown here.
+ * Options for {@link startNode} and {@link createNode}.
  */
 export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Identity and components.
@@ -29,7 +28,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly storage: Storage;
   /** Carries the messages between members. The caller starts and closes it, as several nodes may share it. */
   readonly transport: Transport;
-  /** The state machine that the cluster replicates. */
+  /** The state machine that the cluster replicates. `startNode` and `createNode` also accept a definition itself. */
   readonly stateMachine: StateMachine<Command, Result, Query, Answer>;
   /**
    * The initial voters and their addresses, including this node. Must be identical on every node. The cluster forms
@@ -37,7 +36,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    * A sole voter with a network first listens for an existing cluster, by default for two seconds.
    * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
    * members. If you start with one voter and add more, list them here too, or that voter could bootstrap a second
-   * cluster after losing its data.
+   * cluster after losing its data. `joinCluster` calls this option `peers`.
    * @defaultValue none: the node waits to be added to a cluster.
    */
   readonly bootstrap?: Readonly<Record<NodeId, Address>> | undefined;
@@ -113,7 +112,7 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   /**
    * Gates changed commands during a rolling upgrade. A command is rejected with {@link CommandVersionError} until every
    * member supports its version ({@link NodeStatus.commandVersion}). After that, nodes that only support older versions
-   * cannot start or join.
+   * cannot start or join. Use this for a handwritten state machine; in a definition, use `version`.
    * @defaultValue the state machine's `commandVersions`. Without either, every command has version 0.
    */
   readonly commandVersions?: CommandVersions<Command> | undefined;

@@ -25,7 +25,11 @@ const { process } = globalThis as { process?: { getBuiltinModule?(name: 'zlib'):
 const NATIVE_FROM_BYTES = 512;
 let native: Checksum | undefined;
 
-/** Computes a zlib-compatible CRC-32, continuing from `previous`, the checksum of the preceding bytes. */
+/**
+ * Shared by the Raft packages, and not meant for applications.
+ *
+ * Computes a zlib-compatible CRC-32, continuing from `previous`, the checksum of the preceding bytes.
+ */
 export function crc32(bytes: Uint8Array, previous: number = 0): number {
   if (bytes.length < NATIVE_FROM_BYTES) return portableCrc32(bytes, previous);
   native ??= process?.getBuiltinModule?.('zlib')?.crc32 ?? portableCrc32;
