@@ -4,6 +4,7 @@ export { calleeTimeoutMs } from './util/callee-timeout.js';
 export { clockOf, internalsOf } from './node/internals.js';
 export { instrumentsOf } from './observe/instruments.js';
 export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';
+export { clusterTables, clusterVersion } from './observe/cluster-version.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newClusterUuid, newUuid } from './consensus/extensions/uuid.js';

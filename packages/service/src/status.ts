@@ -54,6 +54,8 @@ export interface ServerStatus {
   readonly autoCheckError?: string | undefined;
   /** The active version of the state machine, and what delays the next one. Absent unless its definition has a version. */
   readonly stateMachineVersion?: NodeStatus['stateMachineVersion'];
+  /** The server's row count for each table of `defineTables`. Servers of earlier releases omit it. */
+  readonly tables?: NodeStatus['tables'];
   /** The state of automatic membership. Absent unless the server was started with discovery. */
   readonly autopilot?: NodeStatus['autopilot'];
 }

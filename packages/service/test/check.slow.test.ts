@@ -70,6 +70,19 @@ it("reports the version of a server's state machine only if it has one", async (
   }
 });
 
+it("reports a server's row counts only if it has tables", async () => {
+  const { reach, nodes } = await startCluster(bank);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  expect(await client.status('1')).not.toHaveProperty('tables');
+  const tables = [
+    { name: 'orders', rows: 3 },
+    { name: 'users', rows: 0 },
+  ];
+  const status = { ...nodes[0]!.status(), tables };
+  vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);
+  expect((await client.status('1')).tables).toStrictEqual(tables);
+});
+
 async function clientWithCheck(check: NonNullable<ServedNode['check']>) {
   const { reach, nodes } = await startCluster(bank);
   for (const node of nodes) node.check = check;

@@ -9004,6 +9004,9 @@ export namespace kv {
             /** StatusResponse stateMachineVersion. */
             stateMachineVersion?: (kv.v1.StateMachineVersion.$Properties|null);
 
+            /** StatusResponse tables. */
+            tables: kv.v1.TableStatus.$Properties[];
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link kv.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9115,12 +9118,78 @@ export namespace kv {
                 /** StatusResponse stateMachineVersion */
                 stateMachineVersion?: (kv.v1.StateMachineVersion.$Properties|null);
 
+                /** StatusResponse tables */
+                tables?: (kv.v1.TableStatus.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = kv.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a TableStatus.
+         * @deprecated Use kv.v1.TableStatus.$Properties instead.
+         */
+        interface ITableStatus extends kv.v1.TableStatus.$Properties {
+        }
+
+        /** Represents a TableStatus. */
+        class TableStatus {
+
+            /**
+             * Constructs a new TableStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: kv.v1.TableStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TableStatus name. */
+            name: string;
+
+            /** TableStatus rows. */
+            rows: number;
+
+            /**
+             * Encodes the specified TableStatus message. Does not implicitly {@link kv.v1.TableStatus.verify|verify} messages.
+             * @param message TableStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: kv.v1.TableStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TableStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {kv.v1.TableStatus & kv.v1.TableStatus.$Shape} TableStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kv.v1.TableStatus & kv.v1.TableStatus.$Shape;
+        }
+
+        namespace TableStatus {
+
+            /** Properties of a TableStatus. */
+            interface $Properties {
+
+                /** TableStatus name */
+                name?: (string|null);
+
+                /** TableStatus rows */
+                rows?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TableStatus. */
+            type $Shape = kv.v1.TableStatus.$Properties;
         }
 
         /**

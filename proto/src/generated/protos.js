@@ -11124,6 +11124,7 @@ export const kv = $root.kv = (() => {
                 this.peers = [];
                 this.terms = [];
                 this.sent = [];
+                this.tables = [];
                 if (properties)
                     $assign(this, properties);
             };
@@ -11157,6 +11158,7 @@ export const kv = $root.kv = (() => {
             StatusResponse.prototype.lastCheck = null;
             StatusResponse.prototype.autoCheckError = "";
             StatusResponse.prototype.stateMachineVersion = null;
+            StatusResponse.prototype.tables = $util.emptyArray;
 
             StatusResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11223,6 +11225,9 @@ export const kv = $root.kv = (() => {
                     writer.uint32(226).string($wellFormed(message.autoCheckError));
                 if (message.stateMachineVersion != null && $hasOwn.call(message, "stateMachineVersion"))
                     $root.kv.v1.StateMachineVersion.encode(message.stateMachineVersion, writer.uint32(234).fork(), _depth + 1).ldelim();
+                if (message.tables != null && message.tables.length)
+                    for (let i = 0; i < message.tables.length; ++i)
+                        $root.kv.v1.TableStatus.encode(message.tables[i], writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11495,6 +11500,14 @@ export const kv = $root.kv = (() => {
                             message.stateMachineVersion = $root.kv.v1.StateMachineVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.stateMachineVersion);
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.tables && message.tables.length))
+                                message.tables = [];
+                            message.tables.push($root.kv.v1.TableStatus.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -11503,6 +11516,78 @@ export const kv = $root.kv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.TableStatus = (function() {
+
+            const TableStatus = function (properties) {
+                if (properties)
+                    $assign(this, properties);
+            };
+
+            TableStatus.prototype.name = "";
+            TableStatus.prototype.rows = 0;
+
+            TableStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                _depth = $checkDepth(_depth, $util);
+                if (message.name != null && $hasOwn.call(message, "name") && message.name !== "")
+                    writer.uint32(10).string($wellFormed(message.name));
+                if (message.rows != null && $hasOwn.call(message, "rows") && $isNonZero(message.rows))
+                    writer.uint32(16).uint64(message.rows);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            TableStatus.decode = function (reader, length, _end, _depth, _target) {
+                reader = $readerOf(reader);
+                _depth = $checkDepth(_depth, $Reader);
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = $endOfMessage(reader, length);
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.kv.v1.TableStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.rows = value;
+                            else
+                                delete message.rows;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                $leaveMessage(reader, length, end, _end);
+                return message;
+            };
+
+            return TableStatus;
         })();
 
         v1.StateMachineVersion = (function() {

@@ -1,3 +1,4 @@
+import type { NodeStatus } from '../node/api.js';
 import type { Pause } from '../node/commands/pause.js';
 import type { Changes, Scope } from '../node/machine/changes.js';
 import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
@@ -77,6 +78,7 @@ export interface Store {
   limitedSnapshot(limit: PauseLimit): AsyncIterable<Uint8Array>;
   readonly valueDigest: ValueSource | undefined;
   readonly pause: () => Pause | undefined;
+  readonly rowCounts?: () => NodeStatus['tables'];
   /** Only for tables. See `IndexWaits`. */
   readonly isBuilding?: () => boolean;
   readonly waitOf?: (kind: CallKind, name: string, args: readonly unknown[]) => Promise<void> | undefined;

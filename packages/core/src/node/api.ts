@@ -426,6 +426,8 @@ export interface NodeStatus {
   readonly commandVersion?: number | undefined;
   /** Present if the state machine is a definition with a `version`. */
   readonly stateMachineVersion?: StateMachineVersion | undefined;
+  /** With `defineTables`, this node's row counts, for up to 1,000 tables. Omits a table that a `split` is still filling. */
+  readonly tables?: readonly { readonly name: string; readonly rows: number }[] | undefined;
   /** Each member's `storeId`, where known. */
   readonly stores?: Readonly<Record<NodeId, string>>;
   /**

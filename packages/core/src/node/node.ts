@@ -578,7 +578,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
       checks: this.#driver?.admin,
-      stateMachineVersion: this.#driver?.switcher?.status(),
+      switcher: this.#driver?.switcher,
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });

@@ -7,6 +7,7 @@ import type { Membership, NodeStatus, PeerStatus, Role } from './api.js';
 import type { Incidents } from './incidents.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
 import type { Snapshots } from './snapshots/snapshots.js';
+import type { Switcher } from './versions/switcher.js';
 
 interface Source {
   readonly id: NodeId;
@@ -16,14 +17,14 @@ interface Source {
   readonly appliedIndex: LogIndex;
   readonly snapshots: Snapshots | undefined;
   readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
-  readonly stateMachineVersion: NodeStatus['stateMachineVersion'];
+  readonly switcher: Switcher | undefined;
   readonly incidents: Incidents;
   readonly isRunning: boolean;
 }
 
 /** Builds the node's status. A stopped node reports its last term and indexes, but no leader or peers. */
 export function statusOf(source: Source): NodeStatus {
-  const { id, options, restored, raft, appliedIndex, snapshots, stateMachineVersion, incidents, isRunning } = source;
+  const { id, options, restored, raft, appliedIndex, snapshots, switcher, incidents, isRunning } = source;
   const { lastCheck, autoCheckError } = source.checks ?? {};
   return {
     id,
@@ -47,7 +48,7 @@ export function statusOf(source: Source): NodeStatus {
     ...(autoCheckError !== undefined && { autoCheckError }),
     membership: membershipOf(raft),
     commandVersion: raft?.commandVersion ?? 0,
-    ...(stateMachineVersion !== undefined && { stateMachineVersion }),
+    ...switcher?.status(),
     stores: raft?.configuration.stores ?? {},
     healthy: isRunning && raft?.isHealthy === true,
     ...(isRunning && raft?.isReplicationStalled === true && { replicationStalled: true }),

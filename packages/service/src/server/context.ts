@@ -225,6 +225,7 @@ export class ServiceContext {
       lastCheck: rest.lastCheck,
       autoCheckError: rest.autoCheckError,
       stateMachineVersion: rest.stateMachineVersion,
+      tables: rest.tables,
       etcdUrl: this.#callOption('etcdUrl', () => this.options.etcdUrl?.()),
       sent: this.#callOption('sent', () => this.options.sent?.()) ?? instruments?.sent(),
     };

@@ -5,9 +5,9 @@ import { membershipFrom, membershipToProto } from './membership.js';
 
 export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Properties {
   const membership = membershipToProto(status.membership);
-  const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [] } = status;
+  const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [], tables = [] } = status;
   const progress = peers.map((peer) => ({ ...peer, lastContactMs: peer.lastContactMs ?? null }));
-  const lists = { peers: progress, terms: [...terms], sent: [...sent] };
+  const lists = { peers: progress, terms: [...terms], sent: [...sent], tables: [...tables] };
   const autopilot = status.autopilot === undefined ? null : autopilotToProto(status.autopilot);
   return {
     ...status,
@@ -54,6 +54,7 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
   const status = new kvV1.StatusResponse(properties);
   const terms = status.terms.map(({ index, term }) => ({ index: index ?? 0, term: term ?? 0 }));
   const sent = status.sent.map(({ to, kind, count }) => ({ to: to ?? '', kind: kind ?? '', count: count ?? 0 }));
+  const tables = status.tables.map(({ name, rows }) => ({ name: name ?? '', rows: rows ?? 0 }));
   return {
     id: status.id,
     clusterId: status.clusterId,
@@ -77,6 +78,7 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     ...(status.votedFor === '' ? {} : { votedFor: status.votedFor }),
     ...(terms.length === 0 ? {} : { terms }),
     ...(sent.length === 0 ? {} : { sent }),
+    ...(tables.length === 0 ? {} : { tables }),
     ...(status.memoryLimitBytes === 0 ? {} : { memoryLimitBytes: status.memoryLimitBytes }),
     ...(status.hasApp ? { hasApp: true } : {}),
     ...(status.etcdUrl === '' ? {} : { etcdUrl: status.etcdUrl }),

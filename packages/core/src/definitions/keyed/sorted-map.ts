@@ -20,9 +20,9 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
     return row;
   }
 
-  /** Adds or replaces a row. An open scan keeps the old one. */
-  put(key: string, state: State): void {
-    this.add({ key, state, epoch: this.#epoch });
+  /** Adds or replaces a row, and returns true if it is new. An open scan keeps the old one. */
+  put(key: string, state: State): boolean {
+    return this.add({ key, state, epoch: this.#epoch });
   }
 
   keys(after: string | undefined, limit: number): string[] {

@@ -47,15 +47,24 @@ export class SortedPages<Item extends Keyed> {
     return isFound ? items[at] : undefined;
   }
 
-  /** Replaces an item that has the same key. */
-  add(item: Item): void {
+  /** Counts the items of a range by adding up its pages. */
+  count(low: string, high: string): number {
+    const [first, last] = [this.#locate(low), this.#locate(high)];
+    return this.#pages
+      .slice(first.page, last.page)
+      .reduce((sum, page) => sum + itemsOf(page).length, last.at - first.at);
+  }
+
+  /** Replaces an item that has the same key. Returns true if there was none. */
+  add(item: Item): boolean {
     const { page, at, isFound } = this.#locate(keyOf(item));
     const grown = this.#writable(page);
     if (isFound || at === grown.length) grown[at] = item;
     else grown.splice(at, 0, item);
-    if (grown.length <= MAX_PAGE_ITEMS) return;
+    if (grown.length <= MAX_PAGE_ITEMS) return !isFound;
     this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ITEMS / 2), grown.slice(MAX_PAGE_ITEMS / 2));
     this.#bounds.splice(page, 0, keyOf(grown[MAX_PAGE_ITEMS / 2]!));
+    return true;
   }
 
   delete(key: string): boolean {

@@ -1,3 +1,4 @@
+import type { NodeStatus } from '../../node/api.js';
 import { describeThrown } from '../../util/thrown.js';
 import { LazyRow } from '../keyed/sorted-map.js';
 import type { SortedMap, Row } from '../keyed/sorted-map.js';
@@ -46,6 +47,9 @@ export interface Build {
   failure?: { readonly error: unknown };
 }
 
+/** Limits the size of a status, and the number of time series. */
+const MAX_REPORTED_TABLES = 1000;
+
 type Pace = () => Promise<void> | undefined;
 
 /** `from` has the contents of the store. If it is from another copy of this package, its indexes are built again. */
@@ -62,6 +66,8 @@ export class IndexedRows {
   readonly #indexes = new Map<IndexSchema, IndexEntries>();
   /** The paths of the indexes whose function has given two values for a row. */
   readonly #unstable = new Set<string>();
+  /** The number of entries in `rows` for each table, including placeholders. */
+  readonly #sizes = new Map<string, number>();
   #builds: readonly Build[] = [];
   #isClosed = false;
   #isRunning = false;
@@ -79,9 +85,24 @@ export class IndexedRows {
       const old = previous?.schema.tables.get(table.name);
       const hasPlaceholders = origin === 'objects' || (old && previous?.buildOf(old, undefined)) !== undefined;
       const { low, high } = boundsOf(table);
+      // A migration keeps every row of a table. Counting them again would convert all of its pages in one step.
+      const size = previous instanceof IndexedRows ? (previous.#sizes.get(table.name) ?? 0) : rows.count(low, high);
+      this.#sizes.set(table.name, size);
       if ((indexes.length > 0 || hasPlaceholders) && rows.range(low, high).next().done !== true)
         this.#add({ table, indexes, hasPlaceholders, waiting: [], advance: this.#filler(table, indexes) });
     }
+  }
+
+  /** Omits a table until its placeholders have been removed. */
+  rowCounts(): NodeStatus['tables'] {
+    return [...this.schema.tables.values()]
+      .slice(0, MAX_REPORTED_TABLES)
+      .filter((table) => this.buildOf(table, undefined) === undefined)
+      .map(({ name }) => ({ name, rows: this.#sizes.get(name)! }));
+  }
+
+  #resize({ name }: TableSchema, change: number): void {
+    this.#sizes.set(name, this.#sizes.get(name)! + change);
   }
 
   #add(build: Build): void {
@@ -153,8 +174,8 @@ export class IndexedRows {
   write({ id, positions, row, stored, table }: Write): void {
     const { changes, willChange } = this.#owner;
     willChange?.(id);
-    if (row === undefined) this.rows.delete(id);
-    else this.rows.put(id, row);
+    const isResized = row === undefined ? this.rows.delete(id) : this.rows.put(id, row);
+    if (isResized) this.#resize(table, row === undefined ? -1 : 1);
     changes.report(id);
     if ((stored === undefined || row === undefined) && changes.hasRanges)
       changes.reportPosition(scopeOf(table.name), id);
@@ -273,6 +294,7 @@ export class IndexedRows {
         }
       } finally {
         for (const id of placeholders) this.rows.delete(id);
+        this.#resize(table, -placeholders.length);
       }
       nextId = high;
       for (const index of indexes) {

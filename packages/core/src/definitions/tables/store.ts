@@ -104,6 +104,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       return result;
     },
     isBuilding: () => contents.isBuilding,
+    rowCounts: () => contents.rowCounts(),
     waitOf(kind, name, args) {
       const trial = new Transaction(contents, { isCommand: kind === 'commands', isTrial: true });
       try {

@@ -118,6 +118,7 @@ export function createVersionedMachine(chain: Chain): object {
     switchTo: (version, kind) => state.switchTo(version, kind),
     attach: (context) => (alarms = attachAlarms(context, state)).stop,
     failingAlarms: () => alarms?.failing() ?? 0,
+    rowCounts: () => state.store.rowCounts?.(),
   };
   offerTraits(machine, {
     ...definitionTraits(latest.definition, names.commands),

@@ -2,6 +2,7 @@ import { coveringVersion } from '../../consensus/extensions/version-pairs.js';
 import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { AttachContext, CommandVersions } from '../../state-machine.js';
+import type { NodeStatus } from '../api.js';
 import type { LogTime } from './log-time.js';
 
 /**
@@ -50,6 +51,8 @@ export interface Versions {
   attach(context: AlarmContext): () => void;
   /** The number of alarms whose last attempt on this leader has failed. */
   failingAlarms(): number;
+  /** Returns undefined unless the active version has tables. A definition from an earlier release lacks it. */
+  rowCounts?(): NodeStatus['tables'];
 }
 
 export interface AlarmContext extends AttachContext {

@@ -2,7 +2,7 @@ import { supportsVersion } from '../../consensus/extensions/version-pairs.js';
 import type { Raft } from '../../consensus/raft.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId } from '../../types.js';
-import type { StateMachineVersion } from '../api.js';
+import type { NodeStatus, StateMachineVersion } from '../api.js';
 import { latestOf } from '../machine/versions.js';
 import type { Versions } from '../machine/versions.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
@@ -112,7 +112,12 @@ export class Switcher {
     this.#preparation?.ended.abort();
   }
 
-  status(): StateMachineVersion {
+  status(): Pick<NodeStatus, 'stateMachineVersion' | 'tables'> {
+    const tables = this.#host.versions.rowCounts?.();
+    return { stateMachineVersion: this.#progress(), ...(tables !== undefined && { tables }) };
+  }
+
+  #progress(): StateMachineVersion {
     const { options, raft, versions } = this.#host;
     const [active, latest] = [versions.active(), latestOf(versions)];
     const needed = versions.toCommandVersion(latest);
