@@ -205,6 +205,26 @@ describe('the version of the state machine', () => {
     });
   });
 
+  test("follows each member's row, unless no member has a versioned definition", () => {
+    expect(statusTable(responsesOf({}, { latest: 1 }, 'unversioned')).match(/definition version.*/g)).toEqual([
+      'definition version 1 (has 2)',
+      'definition version 1',
+      'definition version 0',
+    ]);
+    expect(statusTable(responsesOf('unversioned', 'unversioned'))).not.toContain('definition');
+  });
+
+  test('is followed by the row counts of the most advanced member that reports them', () => {
+    const responses = responsesOf({}, {}, {}).map((response, at) => {
+      const tables = at === 0 ? undefined : [{ name: 'orders', rows: at }];
+      return 'status' in response
+        ? { ...response, status: { ...response.status, appliedIndex: [9, 7, 8][at]!, tables } }
+        : response;
+    });
+    expect(statusTable(responses)).toMatch(/in progress\nrows: orders=2$/);
+    expect(statusJson(responses)).toMatchObject({ tables: [{ name: 'orders', rows: 2 }] });
+  });
+
   test('shows on one line why the rehearsal failed', () => {
     expect(footerOf({ error: 'no\nseats' }, {}, {})).toMatch(/version 2 FAILED its rehearsal: no.+seats$/);
   });

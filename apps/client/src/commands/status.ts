@@ -1,11 +1,11 @@
 import { RaftError } from '@raft/core';
 import type { StateMachineVersion } from '@raft/core';
-import { describeMembers } from '@raft/core/internal';
+import { clusterTables, clusterVersion, describeMembers } from '@raft/core/internal';
 import type { MemberReport } from '@raft/core/internal';
 import type { KvClient, KvStatus } from '@raft/kv';
 import { oneLine } from '@raft/cli/internal';
 import { table } from '../output/print.js';
-import { clusterVersion, describeVersion } from './state-machine-version.js';
+import { describeMemberVersion, describeTables, describeVersion } from './state-machine-version.js';
 
 /** The status of one server, or the error of the request. */
 export type StatusResponse =
@@ -88,15 +88,18 @@ export function statusTable(responses: readonly StatusResponse[]): string {
     );
   const [first = '', ...rows] = table([head, ...responses.map((response) => row(response, memberOf(response), lags))]);
   const lastCheck = lastCheckOf(responses);
+  const version = versionOf(responses);
   const remarks = responses.map((response) => {
     const member = memberOf(response);
     const id = 'status' in response ? response.status.id : member?.id;
     const differs = id !== undefined && lastCheck !== undefined && lastCheck.differing.includes(id);
     const alarm = differs ? [`STATE DIFFERS at index ${lastCheck.index}: see raft-client check`] : [];
-    return [...alarm, ...zoneRemark(response, member), ...remarksOn(response, member)].join('; ');
+    const definition = version !== undefined && 'status' in response ? [describeMemberVersion(response.status)] : [];
+    return [...alarm, ...definition, ...zoneRemark(response, member), ...remarksOn(response, member)].join('; ');
   });
-  const version = versionOf(responses);
+  const tables = tablesOf(responses) ?? [];
   const footer = version === undefined ? [] : ['', describeVersion(version)];
+  if (tables.length > 0) footer.push(describeTables(tables));
   return [first, ...rows.map((line, at) => `${line}  ${remarks[at]}`.trimEnd()), ...footer].join('\n');
 }
 
@@ -138,6 +141,11 @@ function versionOf(responses: readonly StatusResponse[]): StateMachineVersion | 
   return clusterVersion(memberIds, statusesOf(responses), leaderOf(responses));
 }
 
+function tablesOf(responses: readonly StatusResponse[]): KvStatus['tables'] {
+  const memberIds = membersOf(responses).map(({ id }) => id);
+  return clusterTables(memberIds, statusesOf(responses));
+}
+
 /** Returns the leader with the highest term. */
 function leaderOf(responses: readonly StatusResponse[]): KvStatus | undefined {
   const leaders = statusesOf(responses).filter(({ role }) => role === 'leader');
@@ -175,5 +183,6 @@ export function statusJson(responses: readonly StatusResponse[]): unknown {
     members: membersOf(responses),
     lastCheck: lastCheckOf(responses),
     stateMachineVersion: versionOf(responses),
+    tables: tablesOf(responses),
   };
 }
