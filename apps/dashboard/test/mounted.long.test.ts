@@ -38,4 +38,12 @@ it.skipIf(chromiumPath === undefined)('works under a mount path, and shows a lab
     await browser.page.getByRole('button', { name: `Node ${owner} leader` }).waitFor();
     expect(await browser.page.locator('.strips').innerText()).not.toMatch(/(,\d{3}){3}/);
   }
+
+  // The panel of a feature appears with its first use.
+  expect(await browser.page.locator('.store, .application').count()).toBe(0);
+  await cluster.kv.set('key', 'value');
+  await browser.page.locator('.usage').waitFor();
+  expect(await browser.page.locator('.store h2').allInnerTexts()).toEqual(['Members']);
+  await cluster.kv.lock('lock');
+  await expect.poll(() => browser.page.locator('.store h2').allInnerTexts()).toEqual(['Locks', 'Members']);
 });

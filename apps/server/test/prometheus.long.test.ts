@@ -46,6 +46,8 @@ test('Prometheus finds data for every query of the dashboard', async (context) =
     };
     const waiting = new Set(dashboard.panels.flatMap(({ targets }) => targets.map(({ expr }) => expr)));
     expect(waiting.size).toBeGreaterThan(10);
+    // raft-server has no tables.
+    expect(waiting.delete('max by (job, table) (raft_table_rows)')).toBe(true);
     waiting.add('count(raft_term) == 3');
     const client = ['--peers', cluster.addresses.join(','), '--transport', 'tcp'];
     for (const deadline = Date.now() + 120_000; waiting.size > 0 && Date.now() < deadline; await sleep(200)) {

@@ -53,6 +53,8 @@ export class Metrics {
   readonly #contacts: Gauge<'member'>;
   readonly #lag: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
+  readonly #awaited: Gauge<'member'>;
+  readonly #rows: Gauge<'table'>;
   readonly #proposals: Histogram;
   readonly #build: Gauge<'version'>;
   #proposed = 0;
@@ -112,6 +114,26 @@ export class Metrics {
         'On the leader, the number of alarms that have failed and not recovered',
         ({ stateMachineVersion }) => stateMachineVersion?.failingAlarms ?? 0,
       ),
+      gauge(
+        'definition_active_version',
+        'Version of the definition that runs commands and queries, or 0',
+        ({ stateMachineVersion }) => stateMachineVersion?.active ?? 0,
+      ),
+      gauge(
+        'definition_latest_version',
+        'Newest version of the definition that this node has, or 0',
+        ({ stateMachineVersion }) => stateMachineVersion?.latest ?? 0,
+      ),
+      gauge(
+        'deploy_held',
+        '1 if this node holds the switch to its newest version, otherwise 0',
+        ({ stateMachineVersion }) => Number(stateMachineVersion?.isHeld === true),
+      ),
+      gauge(
+        'deploy_failing',
+        'On the leader, 1 if the rehearsal of the migration has failed, otherwise 0',
+        ({ stateMachineVersion }) => Number(stateMachineVersion?.error !== undefined),
+      ),
       gauge('sync_seconds', 'Weighted moving average of synced write latency', ({ writeMs = 0 }) => writeMs / 1000),
       gauge(
         'other_clusters',
@@ -133,6 +155,14 @@ export class Metrics {
     this.#lag = new prom.Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
     const inflight = 'Bytes sent to the peer and not yet acknowledged (leader only)';
     this.#inflight = new prom.Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
+    const awaited = 'Always 1; the member delays the switch to the newest version (leader only)';
+    this.#awaited = new prom.Gauge({
+      name: 'raft_deploy_waiting_for',
+      help: awaited,
+      labelNames: ['member'],
+      registers,
+    });
+    this.#rows = new prom.Gauge({ name: 'raft_table_rows', help: 'Rows by table', labelNames: ['table'], registers });
     const proposals = `Proposal latency from arrival to result, sampled 1 in ${sampling}`;
     this.#proposals = new prom.Histogram({ name: 'raft_proposal_seconds', help: proposals, buckets, registers });
     this.#build = new prom.Gauge({ name: 'raft_build_info', help: 'Always 1', labelNames: ['version'], registers });
@@ -207,7 +237,8 @@ export class Metrics {
     this.#members.set({ kind: 'voter' }, voters.length);
     this.#members.set({ kind: 'learner' }, learners.length);
     // Generated ids are never reused, so the series of removed members would otherwise accumulate.
-    for (const gauge of [this.#roles, this.#contacts, this.#lag, this.#inflight]) gauge.reset();
+    for (const gauge of [this.#roles, this.#contacts, this.#lag, this.#inflight, this.#awaited, this.#rows])
+      gauge.reset();
     for (const { id: member, role, lastContactMs } of members) {
       this.#roles.set({ member, role }, 1);
       if (lastContactMs !== null) this.#contacts.set({ member }, lastContactMs / 1000);
@@ -216,6 +247,10 @@ export class Metrics {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
       this.#inflight.set({ peer: id }, inflightBytes);
     }
+    // A follower does not know the versions of the others, so it would list them all.
+    if (status.role === 'leader')
+      for (const member of status.stateMachineVersion?.waitingFor ?? []) this.#awaited.set({ member }, 1);
+    for (const { name, rows } of status.tables ?? []) this.#rows.set({ table: name }, rows);
     const own = await prom.Registry.merge([this.#metrics, processMetrics()]).metrics();
     // Read for each scrape, because the first one may come before the state machine is attached.
     const others = [...this.#instruments.machineMetrics, ...(tlsExpiresAt === undefined ? [] : [expiry(tlsExpiresAt)])];

@@ -37,6 +37,8 @@ export interface StatusReport {
   readonly autoCheckError?: string | undefined;
   /** The active version of the state machine, and what delays the next one. Absent unless its definition has a version. */
   readonly stateMachineVersion?: NodeStatus['stateMachineVersion'];
+  /** This node's row count for each table of `defineTables`. */
+  readonly tables?: NodeStatus['tables'];
   readonly diskFull: boolean;
   readonly healthy: boolean;
   /** Null before the first write. */
@@ -67,6 +69,7 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     ...(status.lastCheck && { lastCheck: status.lastCheck }),
     ...(status.autoCheckError !== undefined && { autoCheckError: status.autoCheckError }),
     ...(status.stateMachineVersion && { stateMachineVersion: status.stateMachineVersion }),
+    ...(status.tables && { tables: status.tables }),
     diskFull,
     healthy,
     writeMs: status.writeMs ?? null,

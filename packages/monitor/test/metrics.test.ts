@@ -75,6 +75,24 @@ test('reports failing alarms', async () => {
   expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_failing_alarms 3\n');
 });
 
+test('reports a deploy and the row counts, and drops their series afterward', async () => {
+  const stateMachineVersion = { active: 1, latest: 2, waitingFor: ['a"\\\n'], isHeld: true, error: 'cannot migrate' };
+  const status = { ...node.status(), stateMachineVersion, tables: [{ name: 'orders', rows: 7 }] };
+  const spy = vi.spyOn(node, 'status').mockReturnValue(status);
+  onTestFinished(() => spy.mockRestore());
+  const render = async () => (await metrics.render([], { version: '' })).match(/^raft_(definition|deploy|table)_.*/gm);
+  expect(await render()).toEqual([
+    'raft_definition_active_version 1',
+    'raft_definition_latest_version 2',
+    'raft_deploy_held 1',
+    'raft_deploy_failing 1',
+    String.raw`raft_deploy_waiting_for{member="a\"\\\n"} 1`,
+    'raft_table_rows{table="orders"} 7',
+  ]);
+  spy.mockReturnValue({ ...status, role: 'follower', tables: undefined });
+  expect(await render()).toHaveLength(4);
+});
+
 test('reports the last check in the metrics, /status and /events', async () => {
   expect(text).toContain('\nraft_differing_members 0\n');
   const found = { lastCheck: { index: 7, differing: ['2', '3'] }, autoCheckError: 'too large' };

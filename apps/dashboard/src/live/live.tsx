@@ -5,6 +5,8 @@ import type { Selection } from '../picture/selection.js';
 import { useWidth } from '../picture/width.js';
 import { PreferenceButtons, useLanguage } from '../preferences.js';
 import { languages } from '../words/language.js';
+import { findAppProblems } from './app-problems.js';
+import { Application } from './application.js';
 import { Controls } from './controls.js';
 import { useFeed } from './feed.js';
 import type { Feed } from './feed.js';
@@ -20,6 +22,7 @@ import type { Say } from './news.js';
 import type { LiveReport } from './report.js';
 import { findStoreProblems } from './store-problems.js';
 import { Store } from './store.js';
+import type { UsedFeatures } from './store.js';
 import { Strips } from './strips.js';
 import { viewOf } from './view.js';
 import { words as en } from './words.en.js';
@@ -39,9 +42,16 @@ export function Live(): JSX.Element {
   const [language, setLanguage] = useLanguage();
   const [selected, setSelected] = useState<string>();
   const [picture, width] = useWidth();
-  const seen = useRef<Seen>({ report: undefined, history: [], news: [], flows: [], hasWork: false });
+  const seen = useRef<Seen>({
+    report: undefined,
+    history: [],
+    news: [],
+    flows: [],
+    used: { jobs: false, locks: false, keys: false },
+  });
   const feed = useFeed((report) => void (seen.current = see(seen.current, report)));
-  const { report, history, news, flows, hasWork } = seen.current;
+  const { report, history, news, flows, used } = seen.current;
+  const hasWork = used.jobs || used.locks;
   const view = report && viewOf(report);
   const undrawn = (report?.nodes.length ?? 0) - (view?.nodes.length ?? 0);
   const { ui } = languages[language];
@@ -49,7 +59,9 @@ export function Live(): JSX.Element {
   const select = (selection: Selection | undefined): void =>
     setSelected(selection?.type === 'node' ? selection.id : undefined);
   const health = report && feed.state === 'open' ? healthOf(report) : undefined;
-  const store = report?.store && <Store store={report.store} report={report} words={words} />;
+  const store = (hasWork || used.keys) && report?.store && (
+    <Store store={report.store} used={used} report={report} words={words} />
+  );
   return (
     <div class={`app live ${feed.state}`}>
       <header>
@@ -64,9 +76,10 @@ export function Live(): JSX.Element {
       <Connection feed={feed} words={words} />
       <main>
         {health !== undefined && <Health {...health} words={words} />}
+        {report?.app && <Application app={report.app} words={words} />}
         {hasWork && store}
         <div class="raft">
-          {hasWork && <h2>{words.raft}</h2>}
+          {(hasWork || report?.app !== undefined) && <h2>{words.raft}</h2>}
           {report !== undefined && <Figures history={history} words={words} />}
           <div class="diagram">
             <section class="picture" ref={picture} aria-label={ui.ring}>
@@ -116,18 +129,18 @@ interface Seen {
   readonly report: LiveReport | undefined;
   readonly history: readonly Sample[];
   readonly flows: readonly Flow[];
-  /** Whether there has been a job or a lock. It stays true, so that brief locks do not keep rearranging the page. */
-  readonly hasWork: boolean;
+  readonly used: UsedFeatures;
   /** Newest first. */
   readonly news: readonly News[];
 }
 
-function see({ report: before, history, news, flows, hasWork }: Seen, report: LiveReport): Seen {
+function see({ report: before, history, news, flows, used }: Seen, report: LiveReport): Seen {
+  const { jobCount = 0, lockCount = 0, keys = 0 } = report.store ?? {};
   const at = new Date();
   const latest = before === undefined ? [] : changes(before, report).map((say) => ({ at, say }));
   return {
     report,
-    hasWork: hasWork || (report.store !== undefined && report.store.jobCount + report.store.lockCount > 0),
+    used: { jobs: used.jobs || jobCount > 0, locks: used.locks || lockCount > 0, keys: used.keys || keys > 0 },
     history: addSample(history, report, performance.now()),
     flows: follow(flows, before, report, performance.now()),
     news: [...latest.toReversed(), ...news].slice(0, maxNews),
@@ -142,7 +155,7 @@ interface ClusterHealth {
 function healthOf(report: LiveReport): ClusterHealth {
   const wrong = findProblems(report);
   const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
-  const warnings = [...inStore, ...findSkippedChecks(report)];
+  const warnings = [...findAppProblems(report), ...inStore, ...findSkippedChecks(report)];
   if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...warnings] };
   if (warnings.length > 0) return { state: 'attention', messages: warnings };
   return { state: 'well', messages: [(say) => say.healthy(report.nodes.length)] };

@@ -11,6 +11,8 @@ export interface LiveReport {
   readonly otherClusters?: number;
   /** The condition that the serving node's discovery is waiting for. */
   readonly waitingFor?: string;
+  /** Present if a member runs a definition with a `version`. */
+  readonly app?: AppReport;
   /** Present if the nodes run the key-value store. */
   readonly store?: StoreOverview;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */
@@ -23,6 +25,12 @@ export interface LiveReport {
     /** The generated write load, in writes per second. */
     readonly load: number;
   };
+}
+
+export interface AppReport extends Omit<NonNullable<KvStatus['stateMachineVersion']>, 'error'> {
+  /** Whether the rehearsal of the migration has failed. */
+  readonly hasFailed: boolean;
+  readonly tables: NonNullable<KvStatus['tables']>;
 }
 
 export interface LiveNode {

@@ -15,78 +15,90 @@ const glyphs: Readonly<Record<RunOverview['outcome'], string>> = {
   running: '…',
 };
 
+/** The features that have been in use since the page was opened. Brief locks must not keep rearranging the page. */
+export type UsedFeatures = Readonly<Record<'jobs' | 'locks' | 'keys', boolean>>;
+
 interface StoreProps {
+  readonly used: UsedFeatures;
   readonly store: StoreOverview;
   readonly report: LiveReport;
   readonly words: LiveWords;
 }
 
 /** Shows the jobs, locks, members and size of a key-value store. */
-export function Store({ store, report, words }: StoreProps): JSX.Element {
+export function Store({ store, used, report, words }: StoreProps): JSX.Element {
   const { keys, memory, locks, lockCount, jobs, jobCount } = store;
   const outcomes = new Set(jobs.flatMap(({ runs }) => runs.map(({ outcome }) => outcome)));
   return (
     <section class="store" aria-label={words.store}>
       {!hasLeader(report) && lockCount + jobCount > 0 && <p class="hint">{words.stale}</p>}
+      {used.jobs && (
+        <div>
+          <h2>{words.jobs}</h2>
+          {jobs.length === 0 ? (
+            <p class="hint">{words.noJobs}</p>
+          ) : (
+            <>
+              <table class="jobs" aria-label={words.jobs}>
+                <Head columns={words.jobColumns} />
+                {jobs.map((job) => (
+                  <Job job={job} words={words} />
+                ))}
+              </table>
+              <p class="legend" aria-hidden="true">
+                {[...outcomes].toSorted().map((outcome) => (
+                  <span key={outcome}>
+                    <span class={`outcome ${outcome}`}>{glyphs[outcome]}</span> {words.outcomes[outcome]}
+                  </span>
+                ))}
+              </p>
+            </>
+          )}
+          {jobCount > jobs.length && <p class="hint">{words.unlisted(jobCount - jobs.length, 'jobs')}</p>}
+        </div>
+      )}
       <div>
-        <h2>{words.jobs}</h2>
-        {jobs.length === 0 ? (
-          <p class="hint">{words.noJobs}</p>
-        ) : (
+        {used.locks && (
           <>
-            <table class="jobs" aria-label={words.jobs}>
-              <Head columns={words.jobColumns} />
-              {jobs.map((job) => (
-                <Job job={job} words={words} />
-              ))}
-            </table>
-            <p class="legend" aria-hidden="true">
-              {[...outcomes].toSorted().map((outcome) => (
-                <span key={outcome}>
-                  <span class={`outcome ${outcome}`}>{glyphs[outcome]}</span> {words.outcomes[outcome]}
-                </span>
-              ))}
-            </p>
+            <h2>{words.locks}</h2>
+            {locks.length === 0 ? (
+              <p class="hint">{words.noLocks}</p>
+            ) : (
+              <table class="locks" aria-label={words.locks}>
+                <Head columns={words.lockColumns} />
+                <tbody>
+                  {locks.map((lock) => (
+                    <Lock lock={lock} words={words} />
+                  ))}
+                </tbody>
+              </table>
+            )}
+            {lockCount > locks.length && <p class="hint">{words.unlisted(lockCount - locks.length, 'locks')}</p>}
           </>
         )}
-        {jobCount > jobs.length && <p class="hint">{words.unlisted(jobCount - jobs.length, 'jobs')}</p>}
-      </div>
-      <div>
-        <h2>{words.locks}</h2>
-        {locks.length === 0 ? (
-          <p class="hint">{words.noLocks}</p>
-        ) : (
-          <table class="locks" aria-label={words.locks}>
-            <Head columns={words.lockColumns} />
-            <tbody>
-              {locks.map((lock) => (
-                <Lock lock={lock} words={words} />
-              ))}
-            </tbody>
-          </table>
-        )}
-        {lockCount > locks.length && <p class="hint">{words.unlisted(lockCount - locks.length, 'locks')}</p>}
         <Members report={report} words={words} />
       </div>
-      <p class="usage">
-        <span>
-          <b>{words.count(keys)}</b> {words.keys(keys)}
-        </span>
-        {memory !== undefined && (
-          <label>
-            <span>
-              <b>{words.bytes(memory.usedBytes)}</b> {words.memoryOf(words.bytes(memory.limitBytes))}
-            </span>
-            <meter value={memory.usedBytes / memory.limitBytes} low={0.75} high={0.85} optimum={0} />
-          </label>
-        )}
-      </p>
+      {used.keys && (
+        <p class="usage">
+          <span>
+            <b>{words.count(keys)}</b> {words.keys(keys)}
+          </span>
+          {memory !== undefined && (
+            <label>
+              <span>
+                <b>{words.bytes(memory.usedBytes)}</b> {words.memoryOf(words.bytes(memory.limitBytes))}
+              </span>
+              <meter value={memory.usedBytes / memory.limitBytes} low={0.75} high={0.85} optimum={0} />
+            </label>
+          )}
+        </p>
+      )}
       {!store.showsNames && lockCount + jobCount > 0 && <p class="hint names">{words.namesHidden}</p>}
     </section>
   );
 }
 
-function Members({ report, words }: Omit<StoreProps, 'store'>): JSX.Element {
+function Members({ report, words }: Pick<StoreProps, 'report' | 'words'>): JSX.Element {
   return (
     <div class="members">
       <h2>{words.memberList}</h2>

@@ -59,6 +59,12 @@ export const words = {
     reconnect: 'Reconnect',
   },
 
+  application: 'Application',
+  activeVersion: 'active version',
+  pendingVersion: 'pending version',
+  failingAlarms: 'failing alarms',
+  rowsPerTable: 'Rows per table',
+
   store: 'Key-value store',
   keys: (keys: number): string => (keys === 1 ? 'key' : 'keys'),
   bytes: formatBytes,
@@ -141,6 +147,13 @@ export const words = {
   isOverdue: (job: string) => `Job ${job} is overdue.`,
   hasFailed: (job: string) => `The last run of job ${job} failed.`,
   lowMemory: (percent: number) => `The store uses ${percent}% of its memory limit.`,
+  alarmsFail: (alarms: number) =>
+    `${alarms === 1 ? '1 alarm is' : `${count(alarms)} alarms are`} failing. See alarm_failed in the leader's log.`,
+  deployWaits: (version: number, ids: readonly string[]) =>
+    `The switch to version ${version} is waiting for ${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}.`,
+  deployHeld: (version: number) => `The switch to version ${version} is held by automatic: false.`,
+  deployFailed: (version: number) =>
+    `The migration to version ${version} failed its rehearsal. Run raft-client status to see why.`,
   nodesAreUp: 'All nodes are up.',
 };
 

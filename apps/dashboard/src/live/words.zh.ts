@@ -57,6 +57,12 @@ export const words: LiveWords = {
     reconnect: '重新连接',
   },
 
+  application: '应用',
+  activeVersion: '当前版本',
+  pendingVersion: '待切换版本',
+  failingAlarms: '失败的定时器',
+  rowsPerTable: '各表行数',
+
   store: '键值存储',
   keys: () => '个键',
   bytes: formatBytes,
@@ -127,5 +133,9 @@ export const words: LiveWords = {
   isOverdue: (job) => `任务 ${job} 已逾期。`,
   hasFailed: (job) => `任务 ${job} 上次运行失败。`,
   lowMemory: (percent) => `存储已使用内存上限的 ${percent}%。`,
+  alarmsFail: (alarms) => `${count(alarms)} 个定时器（alarm）执行失败。请查看领导者日志中的 alarm_failed。`,
+  deployWaits: (version, ids) => `正在等待节点 ${ids.join('、')}，之后才能切换到版本 ${version}。`,
+  deployHeld: (version) => `已通过 automatic: false 暂缓切换到版本 ${version}。`,
+  deployFailed: (version) => `迁移到版本 ${version} 的预演失败。运行 raft-client status 可查看原因。`,
   nodesAreUp: '所有节点都在运行。',
 };

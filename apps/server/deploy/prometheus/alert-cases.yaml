@@ -384,3 +384,73 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftReplicationStalled", job="raft", instance="a"}', value: 1 }
       - { expr: *firing, eval_time: 9m, exp_samples: [] }
+  - name: an alarm fails briefly, and then alarms fail on two successive leaders
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_failing_alarms{job="raft", instance="a"}', values: '1x1 0x7 3x2 0x20' }
+      - { series: 'raft_failing_alarms{job="raft", instance="b"}', values: '0x12 3x6 0x13' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m, exp_samples: [] }
+      - { expr: *firing, eval_time: 14m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertname="RaftAlarmsFailing", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 21m, exp_samples: [] }
+  - name: a deploy waits 40 minutes for the leader, which runs the old release
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="a"}', values: '1x40 2x19' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="a"}', values: '1x39 2x20' }
+      - { series: 'raft_deploy_held{job="raft", instance="a"}', values: '0x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="b"}', values: '1x40 2x19' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="b"}', values: '2x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="b"}', values: '0x60' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 29m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 31m
+        exp_samples:
+          - { labels: '{alertname="RaftDeployStuck", job="raft"}', value: 1 }
+      - { expr: *firing, eval_time: 42m, exp_samples: [] }
+  - name: a held deploy fires no alert until one member releases it
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="a"}', values: '0x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="b"}', values: '1x60' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="b"}', values: '2x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="b"}', values: '1x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="c"}', values: '1x60' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="c"}', values: '2x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="c"}', values: '1x19 0x40' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 45m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 51m
+        exp_samples:
+          - { labels: '{alertname="RaftDeployStuck", job="raft"}', value: 1 }
+  - name: a member that lags behind a finished deploy is not a stuck deploy
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x60' }
+      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="a"}', values: '2x60' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="a"}', values: '2x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="a"}', values: '0x60' }
+      - { series: 'raft_definition_active_version{job="raft", instance="b"}', values: '1x60' }
+      - { series: 'raft_definition_latest_version{job="raft", instance="b"}', values: '2x60' }
+      - { series: 'raft_deploy_held{job="raft", instance="b"}', values: '0x60' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 45m, exp_samples: [] }

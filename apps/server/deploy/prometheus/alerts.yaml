@@ -127,6 +127,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ with $labels.name }}Cron job {{ . }}{{ else }}A cron job{{ end }} of {{ $labels.job }} gave up on a run. See raft-client jobs, fix the cause, then use raft-client jobs run NAME.'
+      - alert: RaftAlarmsFailing
+        expr: max by (job) (raft_failing_alarms) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The state machine of {{ $labels.job }} has failing alarms: {{ $value }}. See alarm_failed in the log of the leader.'
+      # The leader may still run the old release, so any member with a newer version counts, unless it holds the switch
+      # with `automatic: false`. If your rolling deploys take longer than 30 minutes, raise `for`.
+      - alert: RaftDeployStuck
+        expr: |
+          max by (job) (raft_definition_latest_version unless raft_deploy_held == 1)
+          > max by (job) (raft_definition_active_version)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} has not switched to version {{ $value }} of its definition. Run raft-client status to see which member or migration delays it.'
       # If your certificates are renewed with less than 14 days left, lower this threshold.
       - alert: RaftCertificateExpiresSoon
         expr: (raft_tls_certificate_expiry_timestamp_seconds - time() > 0) < 14 * 86400

@@ -1,4 +1,5 @@
 import type { Instruments } from '@raft/core/internal';
+import { appOf, withoutApp } from './app.js';
 import type { LiveNode, LiveReport } from './report.js';
 import { ClusterWatch, pick } from './watch.js';
 
@@ -17,9 +18,10 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
       return {
         clusterId: own.clusterId,
         self: own.id,
-        nodes: nodes.map((node) => ({ ...node, label: labels.get(node.id) })).toSorted(byName),
+        nodes: nodes.map((node) => ({ ...withoutApp(node), label: labels.get(node.id) })).toSorted(byName),
         ...(otherClusters > 0 && { otherClusters }),
         waitingFor: own.autopilot?.waitingFor,
+        app: appOf(Object.keys(own.membership.addresses), nodes),
         store: instruments.machineOverview?.(showNames),
       };
     },

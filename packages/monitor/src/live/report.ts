@@ -1,3 +1,4 @@
+import type { StateMachineVersion } from '@raft/core';
 import type { ServerStatus } from '@raft/service';
 
 /** The node status fields that the page displays. */
@@ -30,10 +31,18 @@ export interface LiveReport {
   readonly otherClusters?: number;
   /** The condition that the reporting node's discovery is waiting for. */
   readonly waitingFor?: string | undefined;
+  /** Present if a member runs a definition with a `version`. */
+  readonly app?: AppReport | undefined;
   /** See `Instruments.machineOverview`. */
   readonly store?: object | undefined;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
+}
+
+export interface AppReport extends Omit<StateMachineVersion, 'error'> {
+  /** Whether the rehearsal has failed. The error is left out, because it can quote a row. */
+  readonly hasFailed: boolean;
+  readonly tables: NonNullable<ServerStatus['tables']>;
 }
 
 export interface LocalReport {

@@ -83,6 +83,8 @@ export function pick(status: Omit<LiveStatus, 'writeMs'> & { readonly writeMs?: 
     })),
     lastCheck: status.lastCheck,
     autoCheckError: status.autoCheckError,
+    stateMachineVersion: status.stateMachineVersion,
+    tables: status.tables,
     diskFull,
     healthy,
     writeMs,

@@ -1,0 +1,16 @@
+import { nameOf } from './names.js';
+import type { Say } from './news.js';
+import type { LiveReport } from './report.js';
+
+/** Lists the failing alarms, and what delays a deploy. Both can occur while every node is healthy. */
+export function findAppProblems(report: LiveReport): Say[] {
+  if (report.app === undefined) return [];
+  const { latest, waitingFor, isHeld, hasFailed, failingAlarms = 0 } = report.app;
+  const names = waitingFor.map((id) => nameOf(id, report));
+  const all: Say[] = [];
+  if (failingAlarms > 0) all.push((say) => say.alarmsFail(failingAlarms));
+  if (hasFailed) all.push((say) => say.deployFailed(latest));
+  if (names.length > 0) all.push((say) => say.deployWaits(latest, names));
+  if (isHeld) all.push((say) => say.deployHeld(latest));
+  return all;
+}

@@ -1,0 +1,39 @@
+import type { JSX } from 'preact';
+import type { AppReport } from './report.js';
+import type { LiveWords } from './words.en.js';
+
+/** Shows the application's version, its failing alarms, and the row count of each table. */
+export function Application({ app, words }: { readonly app: AppReport; readonly words: LiveWords }): JSX.Element {
+  const { active, latest, failingAlarms = 0, tables } = app;
+  return (
+    <section class="application" aria-label={words.application}>
+      <div>
+        <h2>{words.application}</h2>
+        <dl>
+          <Fact name={words.activeVersion} value={String(active)} />
+          {latest > active && <Fact name={words.pendingVersion} value={String(latest)} />}
+          {failingAlarms > 0 && <Fact name={words.failingAlarms} value={words.count(failingAlarms)} />}
+        </dl>
+      </div>
+      {tables.length > 0 && (
+        <div>
+          <h2>{words.rowsPerTable}</h2>
+          <dl class="tables">
+            {tables.map(({ name, rows }) => (
+              <Fact key={name} name={name} value={words.count(rows)} />
+            ))}
+          </dl>
+        </div>
+      )}
+    </section>
+  );
+}
+
+function Fact({ name, value }: { readonly name: string; readonly value: string }): JSX.Element {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{value}</dd>
+    </div>
+  );
+}
