@@ -7,6 +7,8 @@ import { checkingSpaces } from './config-spaces.js';
 import { readYaml } from './config-yaml.js';
 import type { YamlMap, YamlScalar, YamlValue } from './config-yaml.js';
 
+export { spaceWarning } from './config-spaces.js';
+
 const peersExample = 'lines such as "1: host:port", or a list of maps with "id" and "address"';
 
 /**

@@ -21,10 +21,7 @@ export async function readFlags(
   if (file === undefined) return line;
   const source = `${file.name} ${file.path}`;
   // Loaded on demand, because most servers start without a config file.
-  const [{ parseConfig }, { spaceWarning }] = await Promise.all([
-    import('./config-text.js'),
-    import('./config-spaces.js'),
-  ]);
+  const { parseConfig, spaceWarning } = await import('./config-text.js');
   const security = Object.values(program.groups['Security'] ?? {});
   const warnings: string[] = [];
   // A template renders a missing variable as null, which would silently turn a protection off.
