@@ -57,7 +57,8 @@ export type MonitorHandler = (request: IncomingMessage, response: ServerResponse
 
 /**
  * Serves the dashboard of a node or a cluster, and its `/events`, `/status`, `/metrics`, `/healthz` and `/readyz`. All routes are read-only.
- * There is nothing to close: event streams end when the node stops or the server closes. Throws {@link InvalidArgumentError}.
+ * Close your HTTP server after the node stops, or it keeps the process running. Event streams end with either.
+ * Throws {@link InvalidArgumentError}.
  *
  * @example
  * ```ts
