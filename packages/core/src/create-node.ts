@@ -1,5 +1,5 @@
 import { warnOfMisspeltOptions } from './util/check-options.js';
-import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
+import type { FunctionsStateMachine } from './definitions/types.js';
 import { InvalidArgumentError } from './errors.js';
 import type { StateMachine } from './state-machine.js';
 import type { NodeFor } from './node/api.js';
@@ -7,6 +7,20 @@ import type { FunctionsNode } from './functions-node.js';
 import { Node } from './node/node.js';
 import { optionNames } from './node/options/option-names.js';
 import type { RaftNodeOptions } from './node/options/options.js';
+
+// `createNode` has one signature, because overloads lose their type arguments in `options.map(createNode)` or a wrapper.
+/** @inline */
+type IfDefinition<Machine, Instance> = Machine extends () => FunctionsStateMachine<infer _Commands, infer _Queries>
+  ? () => Instance
+  : never;
+
+// The first case is for `any` and `never`, which would otherwise pass for a definition.
+/** @inline */
+type CreatedNode<Command, Result, Query, Answer, Machine> = PropertyKey extends keyof Machine
+  ? NodeFor<Command, Result, Query, Answer, Machine>
+  : Machine extends () => FunctionsStateMachine<infer Commands, infer Queries>
+    ? FunctionsNode<Commands, Queries>
+    : NodeFor<Command, Result, Query, Answer, Machine>;
 
 /**
  * Creates a member of a Raft group on a transport that several groups can share. For one group, use {@link startNode}.
@@ -39,27 +53,15 @@ export function createNode<
   Answer = unknown,
   Machine = StateMachine<Command, Result, Query, Answer>,
 >(
-  options: RaftNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
-): NodeFor<Command, Result, Query, Answer, Machine>;
-export function createNode<Commands, Queries>(
-  options: Omit<
-    RaftNodeOptions<FunctionCall<Commands>, FunctionResult<Commands>, FunctionCall<Queries>, FunctionResult<Queries>>,
-    'stateMachine'
-  > & {
-    /** A definition, such as the result of {@link defineTables}. The node creates its own instance. */
-    readonly stateMachine: () => FunctionsStateMachine<Commands, Queries>;
+  options: Omit<RaftNodeOptions<Command, Result, Query, Answer>, 'stateMachine'> & {
+    /** A state machine, or a definition such as the result of {@link defineTables}, from which the node creates one. */
+    readonly stateMachine: Machine &
+      (
+        | StateMachine<Command, Result, Query, Answer>
+        | IfDefinition<Machine, StateMachine<Command, Result, Query, Answer>>
+      );
   },
-): FunctionsNode<Commands, Queries>;
-// The general signature is both first and last: `any` selects the first one, and `Parameters` reads the last one.
-export function createNode<
-  Command = Uint8Array,
-  Result = unknown,
-  Query = unknown,
-  Answer = unknown,
-  Machine = StateMachine<Command, Result, Query, Answer>,
->(
-  options: RaftNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
-): NodeFor<Command, Result, Query, Answer, Machine>;
+): CreatedNode<Command, Result, Query, Answer, Machine>;
 export function createNode(given: { readonly stateMachine: unknown }): object {
   warnOfMisspeltOptions<object>(given, optionNames);
   const options = isFactory(given.stateMachine) ? { ...given, stateMachine: instanceOf(given.stateMachine) } : given;

@@ -99,3 +99,21 @@ test('instances, type arguments and annotated options keep their types', () => {
   ).toBeFunction();
   expectTypeOf<ReturnType<typeof createNode>>().toEqualTypeOf<RaftNode<unknown, unknown, unknown, unknown>>();
 });
+
+test('createNode keeps its types as a value and in a generic wrapper', () => {
+  type Echo = RaftNode<Uint8Array, Uint8Array, string, number>;
+  const options: RaftNodeOptions<Uint8Array, Uint8Array, string, number> = { ...parts(), stateMachine: echo() };
+  expectTypeOf(() => [options].map(createNode)).returns.toEqualTypeOf<Echo[]>();
+  const forwarded: typeof createNode = (given) => createNode(given);
+  expectTypeOf(() => forwarded(options)).returns.toEqualTypeOf<Echo>();
+  const read = <Machine extends ReturnType<typeof echo>>(stateMachine: Machine) =>
+    createNode({ ...options, stateMachine }).read('four');
+  expectTypeOf(read).returns.resolves.toBeNumber();
+});
+
+test('a class is rejected with advice', () => {
+  class Machine {
+    apply(): void {}
+  }
+  expect(() => createNode({ ...parts(), stateMachine: Machine as never })).toThrow('got a class; pass an instance');
+});
