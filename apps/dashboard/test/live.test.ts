@@ -116,6 +116,8 @@ describe('the dashboard reports the event:', () => {
     ['Voters: 1 2; learners: 4.', report(), report({ 1: changed({ index: 8, voters: ['1', '2'], learners: ['4'] }) })],
     ['Node 3 is requesting votes for term 3.', report(), report({ 3: { role: 'preCandidate' } })],
     ['Node 3 took a snapshot at index 8,000.', report(), report({ 3: { snapshotIndex: 8000 } })],
+    // A node that has restarted with the snapshot that it took when it stopped.
+    ['Node 3 loaded a snapshot at index 9,000.', report(), report({ 3: { snapshotIndex: 9000, firstIndex: 9001 } })],
   ])('%s', (text, before, after) => expect(say(changes(before, after))).toBe(text));
 });
 

@@ -54,10 +54,11 @@ function changesOf(name: string, before: LiveNode, { status, isSilent }: LiveNod
   if (status.role.endsWith('andidate') && !old.role.endsWith('andidate'))
     // A pre-candidate requests votes for the next term without incrementing its own.
     news.push((say) => say.campaigns(name, status.term + Number(status.role === 'preCandidate')));
+  // The status does not say whether a loaded snapshot came from the leader, or from the node's disk after a restart.
   if (status.snapshotIndex > old.snapshotIndex)
     news.push((say) =>
       status.firstIndex > old.lastIndex
-        ? say.installed(name, status.snapshotIndex)
+        ? say.loaded(name, status.snapshotIndex)
         : say.snapshot(name, status.snapshotIndex),
     );
   return news;

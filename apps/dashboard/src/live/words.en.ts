@@ -111,7 +111,7 @@ export const words = {
   drops: (id: string, from: number, to: number) =>
     `Node ${id} discarded ${from === to ? `entry ${formatIndex(from)}` : `entries ${formatIndex(from)} to ${formatIndex(to)}`}: ${from === to ? 'it was' : 'they were'} never committed, so no acknowledged write was lost.`,
   snapshot: (id: string, index: number) => `Node ${id} took a snapshot at index ${formatIndex(index)}.`,
-  installed: (id: string, index: number) => `Node ${id} installed a snapshot at index ${formatIndex(index)}.`,
+  loaded: (id: string, index: number) => `Node ${id} loaded a snapshot at index ${formatIndex(index)}.`,
   changing: (old: string, next: string) =>
     `The voters are changing from ${old} to ${next}. Joint consensus requires a majority of both sets.`,
   members: (voters: string, learners: string) =>

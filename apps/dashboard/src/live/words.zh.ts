@@ -102,7 +102,7 @@ export const words: LiveWords = {
   drops: (id, from, to) =>
     `节点 ${id} 丢弃了条目 ${from === to ? formatIndex(from) : `${formatIndex(from)} 到 ${formatIndex(to)}`}：它们从未提交，所以没有丢失任何已确认的写入。`,
   snapshot: (id, index) => `节点 ${id} 在索引 ${formatIndex(index)} 处创建了快照。`,
-  installed: (id, index) => `节点 ${id} 安装了索引 ${formatIndex(index)} 处的快照。`,
+  loaded: (id, index) => `节点 ${id} 加载了索引 ${formatIndex(index)} 处的快照。`,
   changing: (old, next) => `投票成员正从 ${old} 变更为 ${next}。联合共识要求新旧两组各有多数同意。`,
   members: (voters, learners) => `投票成员：${voters}${learners === '' ? '' : `；学习者：${learners}`}。`,
 
