@@ -189,7 +189,7 @@ export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous
   readonly codec?: Codec<unknown>;
   /**
    * The tables by name, each declared with {@link table}. Commands and queries use them as `db.NAME`. A name may
-   * contain only ASCII letters, digits and underscores.
+   * contain only ASCII letters, digits and underscores, and cannot be a property of `Object.prototype`.
    */
   readonly tables: Of;
   /**
