@@ -50,7 +50,7 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
     stopAfterTest(launch(process.execPath, ['--import', 'tsx', ...args], { cwd }));
   const members = ids.map((id) => start('member.ts', id));
   const balances = await Promise.all(members.map(async (member) => (await member.says(/ada has (\d)/))[1]));
-  expect(balances.toSorted()).toEqual(['1', '2', '3']);
+  expect(new Set(balances)).toEqual(new Set(['1', '2', '3']));
   await stop(members);
 
   const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };

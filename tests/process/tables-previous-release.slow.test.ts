@@ -10,6 +10,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { knowsCommit } from '../../scripts/earlier.mjs';
 import { builtRelease, releases } from '../support/releases.js';
+import { withCurrentWording } from '../support/reworded.js';
 import { seed } from '../support/seed.js';
 import { isLong, variants } from '../support/tier.js';
 import * as current from '@raft/core';
@@ -74,7 +75,7 @@ const hashOf = async (chunks: AsyncIterable<Uint8Array>) =>
     .update(await buffer(chunks))
     .digest('hex');
 const describeError = (error: Row): string =>
-  `threw ${error?.name} ${error?.code} ${error?.message}${error?.cause ? `, which ${describeError(error.cause)}` : ''}`;
+  `threw ${error?.name} ${error?.code} ${withCurrentWording(String(error?.message))}${error?.cause ? `, which ${describeError(error.cause)}` : ''}`;
 
 async function outcomeOf(action: () => unknown): Promise<string> {
   try {

@@ -115,8 +115,8 @@ it('exports every metric that the shipped alerts and dashboard use', async () =>
   const shipped = ['alerts.yaml', 'dashboard.json']
     .map((name) => readFileSync(new URL(`../../../apps/server/deploy/prometheus/${name}`, import.meta.url), 'utf8'))
     .join('');
-  // This node has no key-value store; kv-metrics.test.ts checks those metrics.
-  const names = [...new Set(shipped.match(/\b(raft(?!_kv_)|nodejs|process)_\w+/g))];
+  // This node has no key-value store and no tables; kv-metrics.test.ts and metrics.test.ts check those metrics.
+  const names = [...new Set(shipped.match(/\b(raft(?!_kv_|_table_)|nodejs|process)_\w+/g))];
   expect(names).toContain('raft_log_sync_seconds_bucket');
   const session = await leader.openSession();
   const missing = async (): Promise<string[]> => {

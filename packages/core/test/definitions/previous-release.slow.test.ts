@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { builtRelease, releases } from '../../../../tests/support/releases.js';
+import { withCurrentWording } from '../../../../tests/support/reworded.js';
 import { seed } from '../../../../tests/support/seed.js';
 import { isLong } from '../../../../tests/support/tier.js';
 import * as current from '../../src/index.js';
@@ -59,7 +60,7 @@ async function outcomesOf(core: typeof current, structured: boolean, value: unkn
     try {
       outcomes.push(await step());
     } catch (error) {
-      outcomes.push(`threw ${String(error)}`);
+      outcomes.push(`threw ${withCurrentWording(String(error))}`);
     }
   }
   return outcomes;

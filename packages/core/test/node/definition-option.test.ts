@@ -106,6 +106,7 @@ test('createNode keeps its types as a value and in a generic wrapper', () => {
   expectTypeOf(() => [options].map(createNode)).returns.toEqualTypeOf<Echo[]>();
   const forwarded: typeof createNode = (given) => createNode(given);
   expectTypeOf(() => forwarded(options)).returns.toEqualTypeOf<Echo>();
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the unresolved type parameter is under test
   const read = <Machine extends ReturnType<typeof echo>>(stateMachine: Machine) =>
     createNode({ ...options, stateMachine }).read('four');
   expectTypeOf(read).returns.resolves.toBeNumber();

@@ -55,7 +55,7 @@ test.each([
     (old: Row) => ({ a: ['x', 'y'].map((key) => [key, old]), b: [['x', old]] }),
   ],
 ])('a split of %s counts only the rows that it returns', async (_, previous, split) => {
-  await start(previous as () => object);
+  await start(previous);
   for (const key of ['x', 'y']) await t.propose('1', 'add', key);
   expect(t.node('1').status()).not.toHaveProperty('tables');
   await t.deploy(scripted({ version: 2, previous, tables: { a: table(), b: table() }, split }));
