@@ -15,7 +15,6 @@ type IfDefinition<Machine, Instance> = Machine extends () => FunctionsStateMachi
   : never;
 
 // The first case is for `any` and `never`, which would otherwise pass for a definition.
-/** @inline */
 type CreatedNode<Command, Result, Query, Answer, Machine> = PropertyKey extends keyof Machine
   ? NodeFor<Command, Result, Query, Answer, Machine>
   : Machine extends () => FunctionsStateMachine<infer Commands, infer Queries>
