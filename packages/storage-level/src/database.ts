@@ -91,6 +91,7 @@ export class Database {
       checksums,
       mark: (writes) => superblock.mark(writes),
       written: (bytes) => this.#recorder.written(bytes),
+      pauseMs: (bytes) => this.reclaimer.appendPauseMs(bytes),
       rejected: () => this.#reclaimSpace(),
     });
   }

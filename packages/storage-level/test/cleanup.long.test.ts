@@ -71,7 +71,7 @@ async function observed(leftover: number): Promise<{
   const state = new LogState('s');
   const cleanup = new Cleanup(keys, state, leftovers, reclaimer, (error) => assert.fail(String(error)));
   const group = new Group('g', keys, state, cleanup);
-  const told = { async mark() {}, written() {}, rejected() {} };
+  const told = { async mark() {}, written() {}, pauseMs: () => 0, rejected() {} };
   const rest = { root: { writes: 0, sum: 0 }, checksums: new Map<string, number>(), ...told };
   const writer = new Writer({ path: root, level, salt: 1, failure, space, writeQueue, ...rest });
   return { level, writes, group, writer, mostAtOnce: () => most };

@@ -5,7 +5,8 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { describe, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { Cleanup } from '../src/compact/cleanup.js';
-import type { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
+import { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
+import type { SpaceReclaimerOptions } from '../src/compact/space-reclaimer.js';
 import { GroupKeys } from '../src/format/keys.js';
 import type { NumberedKeys } from '../src/leveldb/delete-range.js';
 import { layoutOf, keysOf } from '../src/leveldb/table.js';
@@ -46,6 +47,23 @@ describe('storage-level: steady writes', () => {
     const inspector = await inspectLevelStorage({ directory });
     assert.deepEqual((await inspector.verify()).problems, []);
     await inspector.close();
+  });
+
+  test('delays large appends only while a compaction waits for another', async () => {
+    const reclaimer = new SpaceReclaimer({
+      level: { async compactRange() {} },
+      failure: {},
+      space: { canCompact: async () => true },
+    } as unknown as SpaceReclaimerOptions);
+    const compactions: Promise<void>[] = [];
+    const pauses = Array.from({ length: 8 }, () => {
+      compactions.push(reclaimer.removeTables(() => false));
+      return reclaimer.appendPauseMs(2 ** 20);
+    });
+    assert.deepEqual(pauses, [0, 20, 40, 60, 80, 100, 100, 100]);
+    assert.equal(reclaimer.appendPauseMs(4096), 0);
+    await Promise.all(compactions);
+    assert.equal(reclaimer.appendPauseMs(2 ** 20), 0);
   });
 
   test('deletes entries faster than they are appended, however many each append has', async () => {

@@ -25,6 +25,9 @@ const smallestPartBytes = 32 * 1024 * 1024;
 /** While other writes are active, deletions are throttled to 1/timeShare of the time, with a cap on each pause. */
 const timeShare = 5;
 const longestPauseMs = 50;
+/** For each group whose compaction has to wait, appends pause this long per MiB, up to a limit per write. */
+const pauseMsPerMiB = 20;
+const longestAppendPauseMs = 100;
 
 export interface SpaceReclaimerOptions {
   readonly path: string;
@@ -42,12 +45,22 @@ export class SpaceReclaimer {
   readonly #options: SpaceReclaimerOptions;
   /** Compactions run one at a time: each occupies a thread of Node's pool, which appends need too. */
   #compacting: Promise<unknown> = Promise.resolve();
+  #pendingCompactions = 0;
   /** The write count after the last deletion, and how long that deletion took. */
   #writesSubmitted = 0;
   #lastMs = 0;
 
   constructor(options: SpaceReclaimerOptions) {
     this.#options = options;
+  }
+
+  /**
+   * Returns how long to delay an append of this size. Each compaction first rewrites the recent writes of all groups. At
+   * full speed that takes seconds, so a group would wait for all the others while its obsolete entries accumulate.
+   */
+  appendPauseMs(bytes: number): number {
+    const waiting = Math.max(0, this.#pendingCompactions - 1);
+    return Math.min(Math.floor((waiting * pauseMsPerMiB * bytes) / 2 ** 20), longestAppendPauseMs);
   }
 
   /** Returns the first existing key in the range. */
@@ -130,7 +143,8 @@ export class SpaceReclaimer {
       await withContext(`compact ${path}`, () => level.compactRange(from, to));
       return true;
     });
-    this.#compacting = done.catch(() => undefined);
+    this.#pendingCompactions++;
+    this.#compacting = done.catch(() => undefined).then(() => this.#pendingCompactions--);
     return done;
   }
 }
