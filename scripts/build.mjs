@@ -5,13 +5,15 @@ import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { removeStaleChunks } from './chunks.mjs';
-import { packages } from './packages.mjs';
+import { packages, root } from './packages.mjs';
 
 /**
  * Returns whether the build succeeded. When quiet, only errors are shown.
  * @param {{ quiet: boolean }} options
  */
 export function build({ quiet }) {
+  // Tests run commands such as `pack:all` in this checkout. Turborepo would replace the files that other tests are loading.
+  if (process.env['BUILT_FOR_TESTS'] === root) return true;
   const turbo = createRequire(import.meta.url).resolve('turbo/bin/turbo');
   const args = [turbo, 'run', '//#compile', '--output-logs=errors-only'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
