@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { realTime } from '@raft/core/internal';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
-import { describe, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { Cleanup } from '../src/compact/cleanup.js';
 import { SpaceReclaimer } from '../src/compact/space-reclaimer.js';
@@ -64,6 +65,32 @@ describe('storage-level: steady writes', () => {
     assert.equal(reclaimer.appendPauseMs(4096), 0);
     await Promise.all(compactions);
     assert.equal(reclaimer.appendPauseMs(2 ** 20), 0);
+  });
+
+  test('writes entries only after the delay, and a vote without one', async () => {
+    const storage = levelStorage({ directory: join(temporaryDirectory(), 'data') });
+    await storage.open(identity);
+    const [pauseMs, { setTimeout }] = [12_345, realTime];
+    const resumes: (() => void)[] = [];
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(SpaceReclaimer.prototype, 'appendPauseMs').mockReturnValue(pauseMs);
+    vi.spyOn(realTime, 'setTimeout').mockImplementation((task, delayMs, options) => {
+      if (delayMs !== pauseMs) return setTimeout(task, delayMs, options);
+      resumes.push(task);
+      return { cancel() {} };
+    });
+
+    await storage.append({ hardState: { term: 1, votedFor: '2', commitIndex: 0 }, entries: [] });
+    assert.equal(resumes.length, 0);
+
+    let isWritten = false;
+    const entry = { index: 1, term: 1, type: 1, data: Buffer.alloc(2 ** 20) };
+    const appended = storage.append({ entries: [entry] }).then(() => (isWritten = true));
+    await expect.poll(() => isWritten || resumes.length > 0).toBe(true);
+    assert.equal(isWritten, false);
+    resumes[0]!();
+    await appended;
+    await storage.close();
   });
 
   test('deletes entries faster than they are appended, however many each append has', async () => {
