@@ -23,7 +23,11 @@ const background = [
   'tests/process/simulators.slow.test.ts',
 ];
 // Each of these keeps two cores busy with processes that must meet the default timeouts.
-const alone = ['packages/embedded/test/shared/pm2.long.test.ts', 'tests/process/full-disk/*.long.test.ts'];
+const alone = [
+  'packages/embedded/test/shared/pm2.long.test.ts',
+  'tests/process/deploys.long.test.ts',
+  'tests/process/full-disk/*.long.test.ts',
+];
 // This one runs the build, which other tests must not see half written.
 alone.push('apps/dashboard/test/site.long.test.ts');
 const scheduledApart = [...configDefaults.exclude, ...background, ...alone];
