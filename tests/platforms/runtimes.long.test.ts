@@ -33,6 +33,8 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     const { error, stdout: version } = spawnSync(file, ['--version'], { encoding: 'utf8' });
     if (error !== undefined) skip(`needs ${file}`);
     const hasTls = !(file === 'bun' && /^1\.[0-3]\./.test(version));
+    const isOldDeno = /^deno 2\.[0-8]\./.test(version);
+    const hasThread = hasTls && !isOldDeno;
     if (!hasTls) console.log(`running without TLS, which Bun ${version.trim()} cannot serve`);
     if (hidesProcesses && process.platform === 'win32') skip('Windows has no ps or /proc to hide');
     const { cwd, basePort } = await makeFolder();
@@ -62,12 +64,13 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
       }
       expect(await run(clusterProgram, 'stop')).toMatch(/^no cluster is running/);
     };
-    return { start, run, nodes, expectStop, hasTls, ports: ['--base-port', String(basePort)] };
+    return { start, run, nodes, expectStop, hasTls, hasThread, isOldDeno, ports: ['--base-port', String(basePort)] };
   }
 
   it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
     skip(hidesProcesses, 'the directory lock needs to know the real platform');
-    const { run } = await setUp(skip);
+    const { run, hasThread } = await setUp(skip);
+    skip(!hasThread, 'needs Bun 1.5 or Deno 2.9');
     expect(await run('tests/platforms/blocking.mjs')).toBe('held');
   });
 
@@ -118,9 +121,9 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
   });
 
   it('runs an application with each transport and storage backend', async ({ skip }) => {
-    const { run, hasTls } = await setUp(skip);
-    // Deno 2.8 panics when gRPC, TLS and LevelDB are combined.
-    const setups = ['tcp/level', 'grpc/file'].map((setup) => (hasTls ? `${setup}/tls` : setup));
+    const { run, hasTls, isOldDeno } = await setUp(skip);
+    if (isOldDeno) console.log('running gRPC without TLS, which makes Deno 2.8 panic');
+    const setups = [hasTls ? 'tcp/level/tls' : 'tcp/level', hasTls && !isOldDeno ? 'grpc/file/tls' : 'grpc/file'];
     const output = await run('tests/platforms/application.mjs', 'memory/memory', ...setups);
     expect(output.split('\n')).toEqual(['memory/memory 3 3', ...setups.map((setup) => `${setup} 3 6`)]);
   });
