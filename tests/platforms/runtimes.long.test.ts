@@ -122,7 +122,7 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
 
   it('runs an application with each transport and storage backend', async ({ skip }) => {
     const { run, hasTls, isOldDeno } = await setUp(skip);
-    if (isOldDeno) console.log('running gRPC without TLS, which makes Deno 2.8 panic');
+    if (isOldDeno) console.log('running gRPC without TLS, because Deno 2.8 panics with it');
     const setups = [hasTls ? 'tcp/level/tls' : 'tcp/level', hasTls && !isOldDeno ? 'grpc/file/tls' : 'grpc/file'];
     const output = await run('tests/platforms/application.mjs', 'memory/memory', ...setups);
     expect(output.split('\n')).toEqual(['memory/memory 3 3', ...setups.map((setup) => `${setup} 3 6`)]);

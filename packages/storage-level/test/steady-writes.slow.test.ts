@@ -84,7 +84,7 @@ describe('storage-level: steady writes', () => {
     assert.equal(resumes.length, 0);
 
     let isWritten = false;
-    const entry = { index: 1, term: 1, type: 1, data: Buffer.alloc(2 ** 20) };
+    const entry = { index: 1, term: 1, type: 1, data: Buffer.alloc(2 ** 20) } as const;
     const appended = storage.append({ entries: [entry] }).then(() => (isWritten = true));
     await expect.poll(() => isWritten || resumes.length > 0).toBe(true);
     assert.equal(isWritten, false);
