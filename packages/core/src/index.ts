@@ -72,6 +72,7 @@ export type {
   Session,
   SessionPosition,
   SnapshotInfo,
+  ResultsDiffer,
   StateMachineVersion,
 } from './node/api.js';
 export type { NodeSettings, RaftNodeOptions } from './node/options/options.js';

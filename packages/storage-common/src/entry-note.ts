@@ -1,15 +1,16 @@
 import type { Entry } from '@raft/core';
-import { commandOf, escapeControls, timeOf } from '@raft/core/internal';
+import { commandOf, escapeControls, isReceipt, timeOf } from '@raft/core/internal';
 
 /** Only the start of a command is decoded, because its arguments can be large. */
 const MAX_HEAD_BYTES = 256;
 const decoder = new TextDecoder();
 
-/** Describes the data of an entry for `StorageRecord.note`: the leader's time, or the name of an application's command. */
+/** Describes the data of an entry for `StorageRecord.note`: the leader's time, a receipt, or the name of an application's command. */
 export function entryNote(entry: Entry): string | undefined {
   const timeMs = timeOf(entry);
   // Unlike `toISOString`, `toJSON` does not throw for a time that is out of range.
   if (timeMs !== undefined) return `time ${new Date(timeMs).toJSON() ?? timeMs}`;
+  if (isReceipt(entry)) return 'receipt';
   const name = commandNameOf(entry);
   return name === undefined ? undefined : `command ${escapeControls(name)}`;
 }

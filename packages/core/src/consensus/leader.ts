@@ -41,6 +41,7 @@ export function appendEntry(state: Leader, type: EntryType, data: Uint8Array): L
   if (state.log.commitIndex === state.log.lastIndex) state.leader.uncommittedSince = state.now;
   if (state.appendToLog(entry)) applyConfiguration(state);
   state.leader.uncommittedBytes += sizeOf(entry);
+  if (type !== EntryType.empty) state.leader.lastProposalIndex = entry.index;
   // A readmission takes several configuration entries, and keeps its wake-up slot only while the group is awake.
   if (type === EntryType.configuration) wakeGroup(state);
   else wakeForCall(state, 'write');
@@ -74,10 +75,9 @@ export function validateProposal(state: RaftState, bytes: number): ProposalRejec
   if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';
   // Every release treats this reason as a request to keep the command and propose it again shortly.
   if (isChoosingCommandVersion(state) || holdsForSwitch(state) || awaitsTime(state)) return 'transferring';
-  const { timeIndex, uncommittedBytes } = state.leader;
-  // A command of any size fits if nothing is uncommitted, apart from its own time entry.
-  const isFirst =
-    uncommittedBytes === 0 || (timeIndex === state.log.lastIndex && timeIndex === state.log.commitIndex + 1);
+  const { lastProposalIndex, uncommittedBytes } = state.leader;
+  // A command of any size fits if only empty entries are uncommitted, such as its own time entry or a receipt.
+  const isFirst = lastProposalIndex <= state.log.commitIndex;
   const fits = isFirst || uncommittedBytes + bytes <= state.options.maxUncommittedBytes;
   return fits ? undefined : 'overloaded';
 }

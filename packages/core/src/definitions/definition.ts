@@ -4,7 +4,7 @@ import { isObject, prototypeOf } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
 import type { AnyDefinition } from './model.js';
 
-const fields: Record<keyof AnyDefinition, true> = {
+const fields: Record<Exclude<keyof AnyDefinition, 'stopIfResultsDiffer'>, true> = {
   initial: true,
   commands: true,
   queries: true,

@@ -3,6 +3,7 @@ import type { Pause } from '../node/commands/pause.js';
 import type { Changes, Scope } from '../node/machine/changes.js';
 import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
 import type { MachineHosts } from '../node/machine/hosts.js';
+import type { LogIndex } from '../types.js';
 import type { CallKind } from './calls.js';
 import type { Format } from './format.js';
 import type { SortedPages } from './keyed/sorted-pages.js';
@@ -20,6 +21,7 @@ export interface AnyDefinition extends StateMachineDefinition<
   readonly migrate?: ((old: unknown) => unknown) | undefined;
   readonly split?: ((old: unknown, key?: string) => unknown) | undefined;
   readonly automatic?: boolean | undefined;
+  readonly stopIfResultsDiffer?: boolean | undefined;
   readonly alarm?: { at(state: unknown): unknown; run(state: unknown): unknown } | undefined;
 }
 
@@ -69,7 +71,7 @@ export interface Item {
 
 /** The state of one model. */
 export interface Store {
-  readonly execute: (name: string, args: readonly unknown[]) => unknown;
+  readonly execute: (name: string, args: readonly unknown[], index: LogIndex) => unknown;
   readonly query: (name: string, args: readonly unknown[]) => unknown;
   readonly snapshot: () => AsyncIterable<Uint8Array>;
   readonly restore: (chunks: AsyncIterable<Uint8Array>) => Promise<void>;

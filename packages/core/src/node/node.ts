@@ -61,6 +61,7 @@ import { Subscriptions } from './reads/subscriptions.js';
 import { validateLevel } from './reads/validate-level.js';
 import { resolveOptions, validateParts } from './options/resolve-options.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
+import { Receipts } from './receipts/receipts.js';
 import { SessionCalls } from './sessions/calls.js';
 import { SessionTable } from './sessions/table.js';
 import { applySettings, checkSettings, settingsOf, withSettings } from './options/settings.js';
@@ -157,7 +158,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
     this.#storage = this.#instruments.observer.storage(this.#stalls?.wrap(options.storage) ?? options.storage);
     this.#transport = options.transport;
-    const warnings = new MachineWarnings(options, this.#options);
+    const receipts = traits.versions && new Receipts(this.#options, traits.versions.stopsIfResultsDiffer === true);
+    const warnings = new MachineWarnings(options, this.#options, receipts);
     warnings.atStart(traits);
     this.#lease = new MachineLease(options.stateMachine, traits, warnings, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
@@ -579,6 +581,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       snapshots: this.#driver?.snapshots,
       checks: this.#driver?.admin,
       switcher: this.#driver?.switcher,
+      resultsDiffer: this.#lease.receipts?.status,
       incidents: this.#incidents,
       isRunning: this.#state === 'running',
     });

@@ -18,13 +18,15 @@ interface Source {
   readonly snapshots: Snapshots | undefined;
   readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
   readonly switcher: Switcher | undefined;
+  readonly resultsDiffer: NodeStatus['resultsDiffer'];
   readonly incidents: Incidents;
   readonly isRunning: boolean;
 }
 
 /** Builds the node's status. A stopped node reports its last term and indexes, but no leader or peers. */
 export function statusOf(source: Source): NodeStatus {
-  const { id, options, restored, raft, appliedIndex, snapshots, switcher, incidents, isRunning } = source;
+  const { id, options, restored, raft, appliedIndex, snapshots, switcher, resultsDiffer, incidents, isRunning } =
+    source;
   const { lastCheck, autoCheckError } = source.checks ?? {};
   return {
     id,
@@ -46,6 +48,7 @@ export function statusOf(source: Source): NodeStatus {
     snapshotError: snapshots?.error,
     ...(lastCheck !== undefined && { lastCheck }),
     ...(autoCheckError !== undefined && { autoCheckError }),
+    ...(resultsDiffer !== undefined && { resultsDiffer }),
     membership: membershipOf(raft),
     commandVersion: raft?.commandVersion ?? 0,
     ...switcher?.status(),

@@ -29,7 +29,7 @@ function memberOf(release: object, rows = 5) {
   const clock = { now: () => (now += 5), defer: (resume: () => void) => void deferred.push(resume) } as Clock;
   state.hosts.add({ clock, indexFailed: (_: string, message: string) => void problems.push(message) } as never);
   state.switchTo(1, 'initial');
-  const write = (code: (db: Db) => unknown) => state.store.execute('run', script(code).slice(1));
+  const write = (code: (db: Db) => unknown) => state.store.execute('run', script(code).slice(1), 1);
   write((db) => void Array.from({ length: rows }, (_, n) => db.a.set(`k${n}`, { n })));
   /** Returns false if no work is left. */
   async function step(): Promise<boolean> {

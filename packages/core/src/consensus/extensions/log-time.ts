@@ -22,7 +22,7 @@ export function appendTime(state: RaftState): void {
   if (time === state.leader.loggedTime || validateProposal(state, 0) !== undefined) return;
   const data = new Uint8Array(TIME_BYTES);
   new DataView(data.buffer).setFloat64(0, time);
-  state.leader.timeIndex = appendEntry(state, EntryType.empty, data);
+  appendEntry(state, EntryType.empty, data);
   state.leader.loggedTime = time;
 }
 

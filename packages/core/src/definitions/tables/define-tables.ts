@@ -37,6 +37,7 @@ const fields: readonly TablesField[] = [
   'version',
   'previous',
   'automatic',
+  'stopIfResultsDiffer',
   'codec',
   'tables',
   'commands',
@@ -63,6 +64,7 @@ const fields: readonly TablesField[] = [
  *
  * export const game = defineTables({
  *   version: 1,
+ *   stopIfResultsDiffer: true,
  *   tables,
  *   commands: {
  *     win(db, name: string) {

@@ -1,4 +1,5 @@
 import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
+import { REJECTED } from '../../node/receipts/format.js';
 import { deepCopy } from '../../serializer/deep-copy.js';
 import { requireSync } from '../../util/callbacks.js';
 import { runCommand, runQuery } from '../calls.js';
@@ -12,7 +13,8 @@ import type { Rows, Write } from './indexed-rows.js';
 import { nameOf, tableOf } from '../keyed/row-ids.js';
 import { SecondRuns } from './second-run.js';
 import type { Outcome } from './second-run.js';
-import { Transaction } from './transaction.js';
+import { TOO_MANY_USES, Transaction } from './transaction.js';
+import { hashWrites } from './write-hash.js';
 
 /** The search for a lost change only logs a warning, so after this many runs of a command, it covers a sample. */
 const INSPECTED_RUNS = 1000;
@@ -66,6 +68,9 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     return trial.failure === undefined && trial.neededBuild === undefined ? outcome : undefined;
   });
 
+  const hashOfOutcome = ({ result, writes }: Outcome): number =>
+    result instanceof CommandRejectedError ? REJECTED : hashWrites(writes, model.definition.codec !== undefined);
+
   function inspectsNextRun(name: string): boolean {
     const count = runs.get(name) ?? 0;
     runs.set(name, count + 1);
@@ -84,12 +89,15 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
 
   return {
     contents: () => contents,
-    execute(name, args) {
+    execute(name, args, index) {
       const transaction = new Transaction(contents, { isCommand: true, isInspected: inspectsNextRun(name) });
       const checkAgain = secondRuns.plan(hosts.first, name, args);
       const outcome = attempt(transaction, name, args);
       if (transaction.failure !== undefined) throw transaction.failure.error;
       const { result, writes } = outcome;
+      if (transaction.hasReachedUseLimit) hosts.first?.limitReached?.(name, index, TOO_MANY_USES);
+      // The objects of a custom codec may differ between members, or hide their data.
+      if (format.text !== undefined) hosts.first?.receipts?.ran(index, name, hashOfOutcome(outcome));
       // This comes first, because the second run may change an object that both runs pass to `set`.
       if (!(result instanceof CommandRejectedError)) warnOfLostChange(name, transaction);
       checkAgain?.(outcome);
@@ -124,7 +132,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes) => {
         if (schema.tableOf(id) === undefined)
           throw new InvalidArgumentError(
-            `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks; to remove a table, add a version that drops it`,
+            `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks. If this is a rollback, return to the release that added the table, or add the table to this definition, which keeps its rows. To delete the rows, keep the table in this version, and add a version that drops it`,
           );
         rows.put(id, format.decode(bytes) as object);
       });

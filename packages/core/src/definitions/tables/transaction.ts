@@ -17,9 +17,11 @@ const MAX_ROWS = 100_000;
 /** A command may have changed any row that it has received, so a list looks at those again, and skips their old positions. */
 const MAX_RECHECKS = 2_000_000;
 /** Ends an endless loop, which would otherwise block every member again at each start. Each listed row counts as a use too. */
-const MAX_USES = 20_000_000;
+const MAX_USES = 100_000_000;
 /** `set` and `list` take much longer than `get`, so they count as this many uses. */
 const SLOW_USES = 20;
+
+export const TOO_MANY_USES: string = `a call cannot use db more than ${MAX_USES} times, where set and list count as ${SLOW_USES}; look for an endless loop`;
 
 export interface TransactionOptions {
   readonly isCommand: boolean;
@@ -56,6 +58,11 @@ export class Transaction {
     this.#source = source;
     this.#options = options;
     this.#lostChanges = options.isInspected === true ? new LostChanges(source.schema.rows) : undefined;
+  }
+
+  /** True even if the application has caught the error. */
+  get hasReachedUseLimit(): boolean {
+    return this.#uses > MAX_USES;
   }
 
   /** Calls the application's function with a `db` that works until it returns. */
@@ -96,10 +103,7 @@ export class Transaction {
 
   #countUses(uses: number): void {
     if (this.#hasEnded) throw new InvalidArgumentError('cannot use db after its command or query has returned');
-    if ((this.#uses += uses) > MAX_USES)
-      throw new InvalidArgumentError(
-        `a call cannot use db more than ${MAX_USES} times, where set and list count as ${SLOW_USES}; look for an endless loop`,
-      );
+    if ((this.#uses += uses) > MAX_USES) throw new InvalidArgumentError(TOO_MANY_USES);
   }
 
   #draftOf(table: TableSchema, key: unknown): Draft {

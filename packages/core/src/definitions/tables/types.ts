@@ -183,6 +183,15 @@ export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous
    */
   readonly automatic?: boolean | undefined;
   /**
+   * The leader records a hash of the rows that each command has written, and a member logs `results_differ` if its own run
+   * differs, as after an edit without a new version. If true, a member that started after that leader's election stops
+   * instead, with its stored data unchanged, so that you can roll back.
+   *
+   * Recommended. It requires deterministic commands, and the default codec or {@link structuredCodec}. Defaults to the
+   * setting of `previous`, or else to false.
+   */
+  readonly stopIfResultsDiffer?: boolean | undefined;
+  /**
    * Encodes calls, results and rows instead of JSON. Use {@link structuredCodec} for `Date`, `Map`, `Set`, `bigint` and
    * `Uint8Array`. See {@link StateMachineDefinition.codec}.
    */

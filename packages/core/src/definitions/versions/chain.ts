@@ -25,6 +25,7 @@ export function withChain<Factory extends object>(factory: Factory, chain: Chain
 export function chainOf(model: Model): Chain {
   const { definition } = model;
   const { alarm, automatic, migrate, previous, split, version } = definition;
+  checkStopOption(model);
   // A definition may be an object with further fields, such as the application's own `version: '1.2.0'`.
   const isLabel = typeof version === 'string' && !/^\d+$/.test(version);
   if (isLabel) printWarning(`ignoring version ${JSON.stringify(version)} of a definition: it is not an integer`);
@@ -55,6 +56,14 @@ export function chainOf(model: Model): Chain {
   const earlier = chainBefore(definition);
   checkSuccession(earlier.at(-1)!, model);
   return [...earlier, model];
+}
+
+function checkStopOption({ definition: { stopIfResultsDiffer }, format, schema }: Model): void {
+  checkOptional('stopIfResultsDiffer', stopIfResultsDiffer, 'boolean');
+  if (stopIfResultsDiffer === true && (schema === undefined || format.text === undefined))
+    throw new InvalidArgumentError(
+      'stopIfResultsDiffer requires defineTables with the default codec or structuredCodec(), because only those record their results',
+    );
 }
 
 export function chainBefore({ previous }: AnyDefinition): Chain {

@@ -50,8 +50,8 @@ export function createVersionedMachine(chain: Chain): object {
     if (!model.isKeyed) changes.report('');
     const result =
       name === ALARM && alarms !== undefined
-        ? alarms.observe(model.isKeyed ? args[0] : '', () => store.execute(name, args))
-        : store.execute(name, args);
+        ? alarms.observe(model.isKeyed ? args[0] : '', () => store.execute(name, args, index))
+        : store.execute(name, args, index);
     return state.version > 0 && result instanceof CommandRejectedError ? keepCode(result, result.cause) : result;
   }
 
@@ -101,6 +101,7 @@ export function createVersionedMachine(chain: Chain): object {
     commandVersions,
     omittingAlarm: versionOmittingAlarm(chain),
     time,
+    stopsIfResultsDiffer: chain.reduce((stops, { definition }) => definition.stopIfResultsDiffer ?? stops, false),
     toCommandVersion: (version) => version,
     fromCommandVersion: (version) => version,
     active: () => state.version,

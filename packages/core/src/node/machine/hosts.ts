@@ -1,4 +1,5 @@
 import type { Clock } from '../../clock.js';
+import type { LogIndex } from '../../types.js';
 
 /** A node, as our own state machines see it. */
 export interface MachineHost {
@@ -17,6 +18,10 @@ export interface MachineHost {
   changeLost?(command: string, row: string): void;
   /** Two runs of a call on the same state differ in `part`. Without this method, no call runs twice. */
   runsDiffer?(command: string, part: string): void;
+  /** A table command has used `db` too often. Each one is logged, because nobody sees its rejection in a replay. */
+  limitReached?(command: string, index: LogIndex, problem: string): void;
+  /** Receives a hash of what each table command has written. */
+  readonly receipts?: { ran(index: LogIndex, command: string, hash: number): void } | undefined;
   /** Whether every call of a table command runs twice, and not only the first few. */
   readonly checksEveryCall?: boolean;
 }

@@ -5,6 +5,7 @@ import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Applied, Codec, StateMachine } from '../../state-machine.js';
 import type { GroupId, LogIndex, NodeId } from '../../types.js';
+import type { Receipts } from '../receipts/receipts.js';
 import type { DigestSource, PauseLimit } from './digest-source.js';
 import type { MachineTraits } from './traits.js';
 import { definitionCalls } from './warnings.js';
@@ -20,7 +21,10 @@ export type LeasedMachine<Command = never, Result = unknown, Query = never, Answ
   Query,
   Answer
 > &
-  Pick<MachineLease<Command, Result, Query, Answer>, 'acquire' | 'digestSource' | 'stateIndex' | 'traits'> & {
+  Pick<
+    MachineLease<Command, Result, Query, Answer>,
+    'acquire' | 'digestSource' | 'receipts' | 'stateIndex' | 'traits'
+  > & {
     upgraded?(version: number, kind?: SwitchKind): void;
   };
 
@@ -95,6 +99,10 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   release(): void {
     this.traits.hosts?.delete(this.#warnings);
     if (this.#usage.holder === this.#holder) this.#usage.holder = undefined;
+  }
+
+  get receipts(): Receipts | undefined {
+    return this.#warnings.receipts;
   }
 
   get codec(): Codec<Command> | undefined {

@@ -18,6 +18,8 @@ export interface Versions {
   /** The version that has ended the alarm of its `previous` without saying so, unless a later one sets `alarm`. */
   readonly omittingAlarm: number | undefined;
   readonly time: LogTime;
+  /** See `TablesDefinition.stopIfResultsDiffer`. A definition from an earlier release lacks it. */
+  readonly stopsIfResultsDiffer?: boolean;
   /** Next to the key-value store, a command version is a pair. */
   toCommandVersion(version: number): number;
   fromCommandVersion(commandVersion: number): number;

@@ -2,6 +2,8 @@ import type { Clock } from '../../clock.js';
 import type { RaftOptions } from '../../consensus/options.js';
 import { secondVersion } from '../../consensus/extensions/version-pairs.js';
 import type { Logger } from '../../logger.js';
+import type { LogIndex } from '../../types.js';
+import type { Receipts } from '../receipts/receipts.js';
 import type { MachineHost } from './hosts.js';
 import type { MachineTraits } from './traits.js';
 
@@ -31,11 +33,14 @@ interface Resolved {
 /** Says once what is wrong with an application's state machine, and how to fix it. */
 export class MachineWarnings implements MachineHost {
   readonly clock: Clock;
+  /** Only for a definition with a `version`. */
+  readonly receipts: Receipts | undefined;
   readonly #given: Given;
   readonly #options: Resolved;
 
-  constructor(given: Given, options: Resolved) {
+  constructor(given: Given, options: Resolved, receipts?: Receipts) {
     this.clock = options.clock;
+    this.receipts = receipts;
     this.#given = given;
     this.#options = options;
   }
@@ -126,6 +131,14 @@ export class MachineWarnings implements MachineHost {
       `the command ${command} is not deterministic, so replicas can diverge: two runs with the same arguments and state differ in ${part}; pass random values as arguments, use this.now for the time, and keep counters in a table`,
       { event: 'command_not_deterministic' },
     );
+  }
+
+  limitReached(command: string, index: LogIndex, problem: string): void {
+    this.#options.logger('error', `the command ${command} at index ${index} has reached a limit: ${problem}`, {
+      event: 'command_limit_reached',
+      command,
+      index,
+    });
   }
 
   #unprotected(problem: string): void {

@@ -62,6 +62,8 @@ export interface SnapshotFacts {
   readonly isOpening: boolean;
   readonly isSending: boolean;
   readonly isStopping: boolean;
+  /** See `Receipts.holdsSnapshots`. */
+  readonly awaitsReceipt?: boolean | undefined;
 }
 
 /** A snapshot that is due, the time at which to ask again, or undefined if only new facts can make one due. */
@@ -90,6 +92,8 @@ const EARLY = {
 
 export function nextSnapshot(facts: SnapshotFacts, now: number): Decision {
   const { canSync, stateIndex, stored } = facts;
+  // With a full disk, the node may be unable to follow a leader until it has compacted its log.
+  if (facts.awaitsReceipt === true && !facts.isDiskFull) return undefined;
   if (facts.isStopping) return atStop(facts);
   // Before the first command, a checkpoint could not tell imported data from a lost database.
   const kind = canSync && stateIndex > 0 ? 'checkpoint' : 'full';

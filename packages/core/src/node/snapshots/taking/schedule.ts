@@ -29,7 +29,7 @@ export interface ScheduleHost {
   readonly id: NodeId;
   readonly clock: Clock;
   readonly raft: Pick<Raft, 'configuration' | 'leaderId'>;
-  readonly machine: Pick<LeasedMachine, 'stateIndex' | 'sync'>;
+  readonly machine: Pick<LeasedMachine, 'stateIndex' | 'sync'> & Partial<Pick<LeasedMachine, 'receipts'>>;
   isSending(): boolean;
 }
 
@@ -166,6 +166,7 @@ export class SnapshotSchedule {
       isOpening: this.opening > 0,
       isSending: this.#host.isSending(),
       isStopping: this.#isStopping,
+      awaitsReceipt: this.#host.machine.receipts?.holdsSnapshots,
     };
   }
 

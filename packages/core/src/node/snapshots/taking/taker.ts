@@ -211,10 +211,11 @@ export class SnapshotTaker {
   }
 
   async #write(plan: SnapshotPlan, captured: Capture, signal: AbortSignal): Promise<Outcome> {
-    const { checkpointed, emit, enqueue, logger, raft } = this.#host;
+    const { checkpointed, emit, enqueue, logger, machine, raft } = this.#host;
     const { position } = this.#schedule;
     const { meta } = captured;
-    const written = await writeSnapshot(this.#host, captured, { signal, isPaced: true });
+    const confirmed = machine.receipts?.confirmed(meta.index, signal);
+    const written = await writeSnapshot(this.#host, captured, { signal, isPaced: true, confirmed });
     if ('error' in written) return written.source === 'signal' ? 'skipped' : written;
     // A request that has joined an early snapshot still compacts the log.
     const served = this.#requests[0]?.plan ?? plan;

@@ -1,0 +1,209 @@
+import type { Clock } from '../../clock.js';
+import type { Raft } from '../../consensus/raft.js';
+import type { Logger } from '../../logger.js';
+import { mix } from '../../serializer/fingerprint.js';
+import type { Entry, LogIndex, Term } from '../../types.js';
+import type { ResultsDiffer } from '../api.js';
+import { decodeReceipt, encodeReceipt, isReceipt, REJECTED } from './format.js';
+import type { CommandHash } from './format.js';
+
+// The log says which commands ran, but not what they did. If a constant that a command uses is edited, a replay silently
+// computes other rows than the ones that were acknowledged, and so does each member that already runs the edit. So the leader
+// appends a receipt, with a hash of each table command's writes. Every member compares it with its own run, also in each
+// later replay. That finds any cause alike: a command, a helper, a setting or a dependency.
+
+/** The shortest time between receipts, so that they add few writes to a busy log. */
+const INTERVAL_MS = 250;
+/** Keeps a receipt below 3 KB. */
+const MAX_COMMANDS_PER_RECEIPT = 512;
+/** A leader of an earlier release appends no receipts, so both of these waits need a limit. */
+const MAX_UNCONFIRMED = 200_000;
+const MAX_SNAPSHOT_WAIT_MS = 4 * INTERVAL_MS;
+
+const SEE = 'see docs/library/edited-commands.md';
+
+interface Run extends CommandHash {
+  readonly name: string;
+}
+
+interface Difference extends Run {
+  readonly expected: number;
+}
+
+export class Receipts {
+  /** Cleared when a snapshot replaces the rows that differ. */
+  status: ResultsDiffer | undefined;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #stops: boolean;
+  /** The commands that this node has run, and for which it has not applied a receipt yet. In log order. */
+  #runs: Run[] = [];
+  #lastDifferingIndex: LogIndex = 0;
+  readonly #waiting = new Set<{ readonly index: LogIndex; end(): void }>();
+  /** Both are set once the node runs. Before that, it may replay a part of its log. */
+  #raft: Raft | undefined;
+  #storedTerm: Term = 0;
+  /** The last term that began before this node started. Undefined until it knows a leader. */
+  #earlierTerm: Term | undefined;
+  /** The last receipt that this node has appended. A later leader may have dropped it. */
+  #appended = { term: 0, through: 0 };
+  #nextAt: number;
+
+  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, stopsIfResultsDiffer: boolean) {
+    this.#clock = clock;
+    this.#logger = logger;
+    this.#stops = stopsIfResultsDiffer;
+    this.#nextAt = clock.now();
+  }
+
+  start(raft: Raft, storedTerm: Term): void {
+    this.#raft = raft;
+    this.#storedTerm = storedTerm;
+  }
+
+  ran(index: LogIndex, name: string, hash: number): void {
+    const last = this.#runs.at(-1);
+    if (last === undefined || index > last.index) this.#runs.push({ index, name, hash });
+    // A wrapper may turn one entry into several commands.
+    else if (index === last.index) this.#runs[this.#runs.length - 1] = { ...last, hash: mix(last.hash, hash) };
+  }
+
+  // Appending
+
+  /** When the next receipt is due. After a pause, that is immediately, so that an idle group wakes up only once. */
+  get deadline(): number {
+    const raft = this.#raft!;
+    // A new leader has to apply its predecessors' receipts first.
+    const isNeeded = raft.role === 'leader' && this.#lastIndex > this.#appendedThrough && raft.hasCaughtUpWithLeader;
+    return isNeeded ? this.#nextAt : Number.POSITIVE_INFINITY;
+  }
+
+  /** Call this in each step, after the messages have been delivered. */
+  step(now: number): void {
+    const raft = this.#raft!;
+    if (this.#earlierTerm === undefined && raft.leaderId !== undefined) {
+      const hasVotedSinceStart = raft.term > this.#storedTerm && raft.votedFor !== undefined;
+      this.#earlierTerm = hasVotedSinceStart ? raft.term - 1 : raft.term;
+    }
+    if (now < this.deadline) return;
+    this.#nextAt = now + INTERVAL_MS;
+    for (let at = this.#countThrough(this.#appendedThrough); at < this.#runs.length; at += MAX_COMMANDS_PER_RECEIPT) {
+      const runs = this.#runs.slice(at, at + MAX_COMMANDS_PER_RECEIPT);
+      if (!raft.appendReceipt(encodeReceipt(runs), now)) return;
+      this.#appended = { term: raft.term, through: runs.at(-1)!.index };
+    }
+  }
+
+  get #appendedThrough(): LogIndex {
+    return this.#appended.term === this.#raft!.term ? this.#appended.through : 0;
+  }
+
+  get #lastIndex(): LogIndex {
+    return this.#runs.at(-1)?.index ?? 0;
+  }
+
+  // Comparing
+
+  /** Call this with each batch, after its commands have run and before their callers get a result. Throws if the node must stop. */
+  applied(entries: readonly Entry[]): void {
+    // A wrapper may have made up an index.
+    while (this.#lastIndex > entries.at(-1)!.index) this.#runs.pop();
+    if (this.#runs.length === 0) return;
+    for (const entry of entries) if (isReceipt(entry)) this.#compare(entry);
+    if (this.#runs.length > MAX_UNCONFIRMED) this.#takeThrough(this.#runs[MAX_UNCONFIRMED / 2]!.index);
+    for (const waiter of this.#waiting) if (this.#countThrough(waiter.index) === 0) waiter.end();
+  }
+
+  /** A snapshot has replaced the state. */
+  skippedTo(index: LogIndex): void {
+    this.#takeThrough(index);
+    if (this.#lastDifferingIndex <= index) this.status = undefined;
+  }
+
+  #compare({ data, term }: Entry): void {
+    const receipt = decodeReceipt(data);
+    const differences: Difference[] = [];
+    let at = 0;
+    // Either side may lack some commands, because it has started from a snapshot.
+    for (const run of this.#takeThrough(receipt.at(-1)!.index)) {
+      while (receipt[at]!.index < run.index) at++;
+      const { index, hash } = receipt[at]!;
+      if (index === run.index && hash !== run.hash) differences.push({ ...run, expected: hash });
+    }
+    if (differences.length === 0) return;
+    if (this.#stopsIn(term))
+      throw new Error(
+        `${describe(differences)}; stopIfResultsDiffer has left the stored data unchanged, so start the previous release; ${SEE}`,
+      );
+    const { index = differences[0]!.index, commands = [] } = this.status ?? {};
+    const unreported = differences.filter(({ name }) => !commands.includes(name));
+    this.#lastDifferingIndex = differences.at(-1)!.index;
+    if (unreported.length === 0) return;
+    this.status = { index, commands: [...commands, ...namesOf(unreported)] };
+    this.#logger(
+      'error',
+      `${describe(unreported)}; this member keeps running with its own results, and its next snapshot or clean stop makes them permanent; ${SEE}`,
+      { event: 'results_differ', index: unreported[0]!.index, commands: namesOf(unreported) },
+    );
+  }
+
+  /**
+   * A difference does not show which side was edited. A member blames itself only if the receipt's leader was there first,
+   * which covers a replay and the first member of a deploy. Otherwise, one edited leader would stop all older members.
+   */
+  #stopsIn(term: Term): boolean {
+    return this.#stops && term <= (this.#earlierTerm ?? term);
+  }
+
+  #countThrough(index: LogIndex): number {
+    const count = this.#runs.findIndex((run) => run.index > index);
+    return count < 0 ? this.#runs.length : count;
+  }
+
+  #takeThrough(index: LogIndex): Run[] {
+    return this.#runs.splice(0, this.#countThrough(index));
+  }
+
+  // Snapshots
+  //
+  // A member that stops must not have stored the results that differ, or the previous release would start with them.
+
+  /** Whether automatic snapshots must wait. A restarted node learns only from a leader that its last receipt is committed. */
+  get holdsSnapshots(): boolean {
+    return this.#stops && this.#earlierTerm === undefined && this.#runs.length > 0;
+  }
+
+  /**
+   * Returns a promise if a receipt for a command up to `index` may still stop this node. It resolves when that receipt has
+   * matched or is overdue, or when the signal aborts.
+   */
+  confirmed(index: LogIndex, signal: AbortSignal): Promise<void> | undefined {
+    const raft = this.#raft!;
+    // Without a leader, no receipt arrives.
+    const mayStop = raft.leaderId !== undefined && this.#stopsIn(raft.termAt(index) ?? raft.term);
+    if (!mayStop || signal.aborted || this.#countThrough(index) === 0) return undefined;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        this.#waiting.delete(waiter);
+        timer.cancel();
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const waiter = { index, end };
+      const timer = this.#clock.setTimer(this.#clock.now() + MAX_SNAPSHOT_WAIT_MS, end);
+      this.#waiting.add(waiter);
+      signal.addEventListener('abort', end);
+    });
+  }
+}
+
+const namesOf = (runs: readonly Run[]): string[] => [...new Set(runs.map(({ name }) => name))];
+
+function describe(differences: readonly Difference[]): string {
+  const examples = namesOf(differences).map((name) => {
+    const { index, hash, expected } = differences.find((each) => each.name === name)!;
+    const what = hash === REJECTED ? 'was rejected' : expected === REJECTED ? 'was not rejected' : 'wrote other rows';
+    return `${name} ${what} at index ${index}`;
+  });
+  return `commands have other results here than the leader recorded in the log: ${examples.join(', ')}. Either a command is not deterministic, or its code, a constant or a dependency was changed without a new version, on this member or on that leader`;
+}
