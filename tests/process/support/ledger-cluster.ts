@@ -22,6 +22,8 @@ export interface AppRelease {
   readonly version: number;
   /** When the migration of `accounts` throws. Default: never. */
   readonly fault?: 'always' | 'after the switch';
+  /** Further fields of the definition `tablesWithFees`. */
+  readonly fields?: { readonly stopIfResultsDiffer: boolean };
   /** The build of the library. Default: this checkout. */
   readonly checkout?: string;
 }

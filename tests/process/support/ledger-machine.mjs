@@ -174,9 +174,10 @@ export function objectsWithFees({ defineObjects }) {
 }
 
 /** The same with a row per account. */
-export function tablesWithFees({ defineTables, table }) {
+export function tablesWithFees({ defineTables, table }, _version, _isFaulty, fields) {
   return defineTables({
     version: 1,
+    ...fields,
     tables: { accounts: table().index('settled', ({ settled }) => [settled]) },
     commands: {
       pay(db, key, id) {

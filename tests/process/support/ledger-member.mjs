@@ -6,7 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { emit, serve } from '../../../scripts/child.mjs';
 import { accounts, alarmThrows, ledger, objectsWithFees, stateWithFees, tablesWithFees } from './ledger-machine.mjs';
 
-const { api, checkout, application, version, fault, id, peers, directory, restoreFrom } = JSON.parse(process.argv[2]);
+const { api, checkout, application, version, fault, fields, id, peers, directory, restoreFrom } = JSON.parse(
+  process.argv[2],
+);
 const load = (name) => import(pathToFileURL(join(checkout, 'packages', name, 'dist/index.js')).href);
 const core = await load('core');
 
@@ -16,11 +18,12 @@ const definition = { accounts, ledger, objectsWithFees, stateWithFees, tablesWit
   core,
   version,
   isFaulty,
+  fields,
 );
 
-function logger(level, message, fields) {
-  if (fields?.event === 'version_switched') hasSwitched = true;
-  if (level !== 'debug') emit({ level, message, event: fields?.event });
+function logger(level, message, { event } = {}) {
+  if (event === 'version_switched') hasSwitched = true;
+  if (level !== 'debug') emit({ level, message, event });
 }
 
 const starters = {
