@@ -215,7 +215,10 @@ describe('a snapshot', () => {
   test.each([
     ['this node uses defineObjects', defineObjects(plain)],
     ['it was written by defineTables', defineStateMachine(plain)],
-    ['it has the table a, which this definition lacks', scripted({ tables: { b: table() } })],
+    [
+      'it has the table a, which this definition lacks. If this is a rollback, return to the release that added',
+      scripted({ tables: { b: table() } }),
+    ],
   ])('is refused if %s', async (message, release) => {
     await start();
     await expect(t.restart('1', release)).rejects.toThrow(message);

@@ -97,16 +97,22 @@ test('a command that recurses without end is rejected, and changes nothing', asy
   expect(await read((db) => db.a.get('x'))).toEqual({ n: 1 });
 });
 
-test('a call can use db 20,000,000 times, where set and list count as 20, and a listed row as one', async () => {
+test('a call can use db 100,000,000 times, where set and list count as 20, and a listed row as one', async () => {
   await start(scripted({ tables: { a: table() } }));
   // The first calls run twice.
   for (let calls = 0; calls < 10; calls++) await write((db) => db.a.set('x', {}));
   let rounds = 0;
   const endless = (db: Db): void => {
     db.a.list({ limit: 1 });
-    db.a.set('x', {});
+    // This reaches the limit much sooner than `get`.
+    for (let sets = 0; sets < 4_999_000; sets++) db.a.set('x', {});
     for (rounds = 0; ; rounds++) db.a.get('x');
   };
-  await expect(write(endless)).rejects.toThrow(/cannot use db more than 20000000 times.*endless loop/);
-  expect(rounds).toBe(20_000_000 - 41);
+  await expect(write(endless)).rejects.toThrow(/cannot use db more than 100000000 times.*endless loop/);
+  expect(rounds).toBe(20_000 - 21);
+  const { lastIndex } = t.node('1').status();
+  // Nobody sees the rejection in a replay.
+  expect(t.logged('command_limit_reached')).toMatchObject([
+    { level: 'error', message: expect.stringMatching(`run at index (${lastIndex}|${lastIndex - 1}) .*endless loop`) },
+  ]);
 });

@@ -23,6 +23,7 @@ const Kind = {
   set: 8,
   date: 9,
   bytes: 10,
+  length: 11,
 } as const;
 
 /** The last result for each object. Without it, a row whose objects share their children could take exponential time. */
@@ -47,7 +48,7 @@ function hashChange(old: unknown, value: unknown, known: Known | undefined): num
   const kind = kindOf(value);
   const isSameKind = isObject(old) && kindOf(old) === kind;
   const contents = hashContents(kind, isSameKind ? old : undefined, value, known);
-  const hash = isSameKind ? contents : mix(kind, contents);
+  const hash = isSameKind && contents === UNCHANGED ? UNCHANGED : mix(kind, contents);
   known?.set(value, { old, hash });
   return hash;
 }
@@ -78,7 +79,7 @@ function hashProperties(old: object | undefined, value: object, known: Known | u
 }
 
 function hashElements(old: ArrayLike<unknown> = [], value: ArrayLike<unknown>, known: Known | undefined): number {
-  let hash = old.length === value.length ? UNCHANGED : mix(Kind.array, value.length);
+  let hash = old.length === value.length ? UNCHANGED : mix(Kind.length, value.length);
   for (let at = 0; at < value.length; at++) {
     const change = hashChange(at < old.length ? old[at] : ABSENT, value[at], known);
     if (change !== UNCHANGED) hash = mix(mix(hash, at), change);

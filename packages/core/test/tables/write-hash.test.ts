@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { hashWrites } from '../../src/definitions/tables/write-hash.js';
+import { timeOf } from '../../src/consensus/extensions/log-time.js';
+import { decodeReceipt, encodeReceipt, isReceipt, REJECTED } from '../../src/node/receipts/format.js';
+import { EntryType } from '../../src/index.js';
+
+const write = (stored: object | undefined, row: object | undefined, id = 'a\0x') => ({ id, stored, row }) as never;
+const hashOf = (stored: object | undefined, row: object | undefined) => hashWrites([write(stored, row)], true);
+
+const values = (): unknown[] => [
+  ...[undefined, null, true, false, 0, -0, 1, 1.5, 2 ** 53, Number.NaN, Infinity, 1n],
+  ...['', '1', 'null', 'ab', 'ba', 'abc', 'abd', 'ab\0', 'é😀'],
+  ...[[], [1], [1, 2], [2, 1], [[1], 2], [undefined], {}, { 0: 1 }, { a: 1, b: 2 }, { a: 2, b: 1 }, { constructor: 1 }],
+  ...[new Date(1), new Date(2), new Date(Number.NaN), Uint8Array.of(), Uint8Array.of(1), Uint8Array.of(1, 2)],
+  ...[new Set(), new Set([1, 2]), new Set([2, 1]), new Map(), new Map([[1, 2]]), new Map([[1, 3]])],
+];
+const rows = () => [undefined, {}, ...values().map((value) => ({ value }))];
+
+test('from any row, each other row has its own hash', () => {
+  for (const stored of rows()) {
+    const hashes = rows().map((row) => hashOf(stored, row));
+    expect(new Set([...hashes, REJECTED]).size).toBe(hashes.length + 1);
+  }
+});
+
+test('a write that changes nothing has the hash of no write', () => {
+  for (const [at, row] of rows().entries()) expect(hashOf(rows()[at], row)).toBe(hashWrites([], true));
+  expect(hashOf({ a: 1, b: { c: 2, d: 3 } }, { b: { d: 3, c: 2 }, a: 1 })).toBe(hashWrites([], true));
+});
+
+test('the hash depends on the keys of the rows, but not on the order of writes or properties', () => {
+  const [x, y] = [write({}, { a: 1, b: 2 }), write({}, { a: 2 }, 'a\0y')];
+  expect(hashWrites([y, write({}, { b: 2, a: 1 })], false)).toBe(hashWrites([x, y], false));
+  expect(hashWrites([write({}, { a: 2 }), write({}, { a: 1, b: 2 }, 'a\0y')], false)).not.toBe(
+    hashWrites([x, y], false),
+  );
+});
+
+test('unchanged values are not part of the hash, so a long text costs nothing', () => {
+  expect(hashOf({ text: 'x', n: 1 }, { text: 'x', n: 2 })).toBe(hashOf({ text: 'y', n: 1 }, { text: 'y', n: 2 }));
+});
+
+test('shared objects are visited once, and count wherever they appear', () => {
+  const doubled = (leaf: number, depth = 90): object => {
+    const child = depth === 0 ? leaf : doubled(leaf, depth - 1);
+    return { left: child, right: child };
+  };
+  expect(hashOf(doubled(1), doubled(2))).not.toBe(hashOf(doubled(1), doubled(3)));
+  const choose = (at: number, items = [{ n: 0 }, { n: 1 }, { n: 2 }]) => ({ items, chosen: items[at] });
+  expect(hashOf(choose(0), choose(1))).not.toBe(hashOf(choose(0), choose(2)));
+});
+
+// Logs hold these values. If one changes, a replay after the upgrade reports a difference.
+test('receipts keep format 1', () => {
+  const all = rows();
+  const inserts = all.map((row) => hashOf(undefined, row));
+  const updates = all.map((row, at) => hashOf(all.at(at - 1), row));
+  const commands = [...inserts, ...updates, REJECTED].map((hash, at) => ({ index: 2 ** 40 + at * at, hash }));
+  const data = encodeReceipt(commands);
+  expect(Buffer.from(data).toString('base64')).toMatchInlineSnapshot(
+    `"cmVjZWlwdAGAgICAgCABAAAAAUu1nSkDHqGYjAUl5xV2B87Ec/IJJhPajwsotbO0DfNs+9YPpYNQGRGZdopRE1dVkIkV+JUanhe9O/cCGRDzgU0bA2MHzB2HuuVdH6U8/mchHKIpWiP2fQOdJev7xLEnqFmzbinbnYnoK/dEPaQt2/2h6C9LVzA4MdplrnMzfQVRCTXFu1FHN5ntdI05PnnMuDuyyteoPQIOekw/VpuWuUHx68RMQ9hKpfFF99a3gUdhP8UiSbU+VfxLbSBQAU2f2HxMT2BuIXpR2FXSr1NbERAHVaVSa+VXebp+5lnGrwaxWx+BlSxdS7WdKV8eoZiMYSXnFXZjzsRz8mUmE9qPZyi1s7Rp82z71mulg1AZbZl2ilFvV1WQiXH4lRqec7079wJ1EPOBTXcDYwfMeYe65V17pTz+Z30coilaf/Z9A52BAev7xLGDAahZs26FAdudieiHAfdEPaSJAdv9oeiLAUtXMDiNAbH+/aCPAWYHd9qRASRArRuTAZntdI2VAT55zLiXAbLK16iZAbNZifSbAVablrmdAexzCaWfAdhKpfGhAffWt4GjAWE/xSKlAbU+VfynAW0gUAGpAczrMrarAWBuIXqtAdhV0q+vAQvS0L2xAaVSa+WzAXm6fua1Aau9Pl+3AQAAAAA="`,
+  );
+  expect(decodeReceipt(data)).toEqual(commands);
+});
+
+test('no release mistakes a receipt for a time entry, and a later format is skipped', () => {
+  const entry = { type: EntryType.empty, data: encodeReceipt([{ index: 1, hash: 1 }]) };
+  expect([isReceipt(entry), timeOf(entry), isReceipt({ ...entry, type: EntryType.command })]).toEqual([
+    true,
+    undefined,
+    false,
+  ]);
+  expect(isReceipt({ ...entry, data: entry.data.with('receipt'.length, 2) })).toBe(false);
+});
