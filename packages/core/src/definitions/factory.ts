@@ -3,6 +3,7 @@ import { MachineHosts } from '../node/machine/hosts.js';
 import { offerTraits } from '../node/machine/traits.js';
 import { dispatchCalls } from './calls.js';
 import { definitionTraits } from './definition.js';
+import { InitialTracker } from './initial.js';
 import type { Model } from './model.js';
 import { chainOf, versionOf, withChain } from './versions/chain.js';
 import { createVersionedMachine } from './versions/machine.js';
@@ -19,6 +20,8 @@ function createMachine(model: Model): object {
   const { commands, definition, format, queries, scopeOf } = model;
   const [changes, hosts] = [new Changes(), new MachineHosts()];
   const store = model.open(model, { changes, hosts });
+  const initial = new InitialTracker([[0, model]]);
+  initial.started(0);
   const machine = {
     ...dispatchCalls(format, {
       commands,
@@ -29,11 +32,15 @@ function createMachine(model: Model): object {
       query: store.query,
     }),
     snapshot: store.snapshot,
-    restore: store.restore,
+    async restore(chunks: AsyncIterable<Uint8Array>) {
+      await store.restore(chunks);
+      initial.restored(0, model);
+    },
     ...(store.digest && { digest: store.digest }),
   };
   offerTraits(machine, {
     ...definitionTraits(definition, commands),
+    initial,
     limitedDigest: store.digest ? undefined : (limit) => ({ snapshot: () => store.limitedSnapshot(limit) }),
     valueDigest: store.valueDigest,
     hosts,

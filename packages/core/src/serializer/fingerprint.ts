@@ -8,11 +8,14 @@ const SLICE_VALUES = 1000;
 /** The bytes or characters in one slice. */
 const SLICE_LENGTH = 256 * 1024;
 
+type KeysOf = (value: object) => string[];
+
 /**
  * A 32-bit hash of a value's data, which ignores which objects are shared. Unlike a digest, it accepts any value, such as a
  * class instance, and is cheap enough to compute and keep for each of a million objects. It cannot see private fields.
+ * The order of properties counts, unless `keysOf` sorts them.
  */
-export function* fingerprint(root: unknown): Slices<number> {
+export function* fingerprint(root: unknown, keysOf: KeysOf = Object.keys): Slices<number> {
   /** An object that is still being visited has its depth here, which identifies it in a cycle. */
   const known = new Map<unknown, number>();
   const stack = [{ value: undefined as unknown, parts: [root] as ArrayLike<unknown>, next: 0, hash: 0 }];
@@ -33,7 +36,7 @@ export function* fingerprint(root: unknown): Slices<number> {
     }
     const hash = isObject(value) ? known.get(value) : hashText(String(value), hashText(typeof value));
     if (hash !== undefined) top.hash = mix(top.hash, hash);
-    else known.set(value, stack.push({ value, parts: partsOf(value as object), next: 0, hash: kindOf(value) }));
+    else known.set(value, stack.push({ value, parts: partsOf(value as object, keysOf), next: 0, hash: kindOf(value) }));
   }
 }
 
@@ -55,13 +58,13 @@ function hashBytes(bytes: Uint8Array, seed: number): number {
 
 const kindOf = (value: unknown): number => hashText(Object.prototype.toString.call(value));
 
-function partsOf(value: object): ArrayLike<unknown> {
+function partsOf(value: object, keysOf: KeysOf): ArrayLike<unknown> {
   if (Array.isArray(value)) return value;
   if (isBinary(value)) return [];
   if (isCollection(value)) return [...value];
   if (isInstance(value, Date)) return [value.getTime()];
   const parts: unknown[] = [];
-  for (const key of Object.keys(value)) parts.push(key, Reflect.get(value, key));
+  for (const key of keysOf(value)) parts.push(key, Reflect.get(value, key));
   return parts;
 }
 

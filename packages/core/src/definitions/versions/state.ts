@@ -4,6 +4,7 @@ import { Changes } from '../../node/machine/changes.js';
 import { MachineHosts } from '../../node/machine/hosts.js';
 import { LogTime } from '../../node/machine/log-time.js';
 import type { MigrationDigest } from '../../node/machine/versions.js';
+import { InitialTracker } from '../initial.js';
 import type { Model, Store } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
@@ -18,6 +19,7 @@ export class VersionedState {
   readonly hosts: MachineHosts = new MachineHosts();
   readonly changes: Changes = new Changes();
   readonly time: LogTime = new LogTime();
+  readonly initial: InitialTracker;
   /** The cluster's version. In a new cluster, it is 0 even if the oldest model has a higher one. */
   version = 0;
   model: Model;
@@ -29,6 +31,7 @@ export class VersionedState {
 
   constructor(chain: Chain) {
     this.#chain = chain;
+    this.initial = new InitialTracker(chain.map((model) => [versionOf(model), model]));
     this.model = chain[0]!;
     this.store = this.#open(this.model);
   }
@@ -46,6 +49,8 @@ export class VersionedState {
   /** Call this before each command. */
   willRun(): void {
     if (this.version !== versionOf(this.model)) throw this.#lacks('the log has commands of', this.version);
+    // Until now, a switch could still have started from a later version's `initial`.
+    if (!this.isUsed) this.initial.started(this.version);
     this.isUsed = true;
   }
 
@@ -65,6 +70,7 @@ export class VersionedState {
     if (this.store.isBuilding?.() === true) this.store.close();
     this.time.restore(time);
     this.isUsed = isUsed;
+    this.initial.restored(version, model);
     this.#activate(version, model, store);
   }
 
@@ -93,6 +99,8 @@ export class VersionedState {
     }
     // Earlier time entries are missing from snapshots without a version, so not all members have seen them.
     if (this.version === 0) this.time.restore(0);
+    if (kind === 'initial') this.initial.started(version);
+    else this.initial.migrated(version, model);
     this.isUsed = true;
     this.#activate(version, model, store);
   }

@@ -13,6 +13,7 @@ import type {
   MembershipOptions,
 } from '../api.js';
 import type { PendingCall } from '../calls/pending-calls.js';
+import type { InitialValues } from '../machine/traits.js';
 import type { MembershipChanges } from '../membership/changes.js';
 import type { LeadershipTransfers } from '../membership/leadership-transfers.js';
 import { validateChange } from '../membership/validate-change.js';
@@ -28,6 +29,7 @@ import { repair } from './checks/repair.js';
 import type { Reload } from '../snapshots/transfer/reload.js';
 import type { AdminRequest } from './frames.js';
 import type { RemoteCaller } from './incoming-calls.js';
+import { InitialComparison } from './initial-comparison.js';
 import { LeaderCalls } from './leader-calls.js';
 import type { LeaderCallsHost } from './leader-calls.js';
 import { MemberCalls } from './member-calls.js';
@@ -42,6 +44,7 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'ser
   readonly reload: Reload;
   /** Absent unless the state machine is a definition with a `version`. */
   readonly versions: ComparisonHost['versions'] | undefined;
+  readonly initial: InitialValues | undefined;
   readonly applier: ComparisonHost['applier'];
   readonly enqueue: ComparisonHost['enqueue'];
 }
@@ -50,6 +53,7 @@ export interface AdminHost extends Omit<PartsHost, 'findings' | 'members' | 'ser
 export class Admin {
   readonly autoCheck: AutoCheck;
   readonly migrations: MigrationComparison | undefined;
+  readonly initials: InitialComparison | undefined;
   readonly #autoDigests: AutoDigests;
   readonly #findings: Findings;
   readonly #host: AdminHost;
@@ -62,8 +66,9 @@ export class Admin {
     this.#host = host;
     this.#members = members;
     this.#leader = new LeaderCalls({ ...host, members });
-    const { options, raft, calls, budget, digests, digestSource, proposeMarker, versions } = host;
+    const { options, raft, calls, budget, digests, digestSource, initial, proposeMarker, versions } = host;
     this.migrations = versions && new MigrationComparison({ ...host, versions, members });
+    this.initials = initial && new InitialComparison({ options, raft, members, initial });
     this.#findings = new Findings(raft, options.logger);
     this.#checks = new Checks({ options, raft, calls, members, proposeMarker, findings: this.#findings });
     this.autoCheck = new AutoCheck({ options, raft, members, budget, checks: this.#checks });
@@ -137,6 +142,8 @@ export class Admin {
         return caller.resolve(this.autoCheck.request());
       case 'clock':
         return caller.resolve(wallTimeOf(options.clock));
+      case 'compareInitial':
+        return caller.resolve(this.initials?.serve(caller.from, request.initial));
       case 'rehearse':
         if (this.migrations === undefined) throw new InvalidArgumentError('it has no versioned definition');
         return this.migrations.serve(request, caller);

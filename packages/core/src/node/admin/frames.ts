@@ -14,6 +14,7 @@ import type { RaftErrorCode } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
 import type { LogIndex, NodeId, Term } from '../../types.js';
 import type { LastCheck, MembershipChange, MembershipOptions } from '../api.js';
+import type { InitialValues } from '../machine/traits.js';
 import type { DigestRequest } from '../snapshots/digests/digests.js';
 
 /** A request that one member sends to another. */
@@ -27,6 +28,7 @@ export type AdminRequest =
   | ({ readonly type: 'digest'; readonly isAutomatic?: boolean } & DigestRequest)
   | { readonly type: 'checkSoon' }
   | { readonly type: 'clock' }
+  | { readonly type: 'compareInitial'; readonly initial: InitialValues }
   | RehearsalRequest
   | ({ readonly type: 'checked'; readonly isCompared: boolean } & LastCheck)
   | { readonly type: 'reload'; readonly term: Term; readonly index: LogIndex };

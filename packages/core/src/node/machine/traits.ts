@@ -20,6 +20,8 @@ export interface MachineTraits {
   readonly commandNames?: CommandNames | undefined;
   /** The commands may change with each deploy, so the node takes snapshots in order not to run old ones again. */
   readonly avoidsReplay?: boolean | undefined;
+  /** Present for a definition that has an `initial` in any version. */
+  readonly initial?: InitialValues | undefined;
   /** Snapshots never delay commands for long, whatever their size. */
   readonly isIncremental?: boolean | undefined;
   readonly attachment?: Attachment | undefined;
@@ -42,6 +44,14 @@ export interface MachineTraits {
   readonly ignoredMethods?: readonly string[] | undefined;
   /** The protections that a wrapper has removed. */
   readonly lost?: readonly Protection[] | undefined;
+}
+
+/** Members compare these (`admin/initial-comparison.ts`). A definition without a `version` counts as version 0. */
+export interface InitialValues {
+  /** A hash of each version's `initial`. */
+  readonly hashes: Readonly<Record<number, number>>;
+  /** The versions whose `initial` can have affected the state since the last restore. A change replaces the array. */
+  readonly used: readonly number[];
 }
 
 const protections = ['avoidsReplay', 'limitedDigest'] as const;
