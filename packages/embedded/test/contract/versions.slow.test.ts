@@ -313,6 +313,26 @@ describe.concurrent('a versioned stateMachine', () => {
     expect(await restored.app.read(['cheapest'], patient)).toEqual(byPrice);
   });
 
+  it.for(modes('shared, thread'))('reports a command whose results differ (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    const members = await cluster.form('shop');
+    const { app } = members[0]!;
+    await app.propose(['deposit', 'ada', 1], patient);
+    await app.propose(['buy', 'a', 'ada', 1], patient);
+    await app.propose(['diverge', 'a', `${cluster.directoryOf(0)}.diverged`], patient);
+
+    // One member deletes the order. If that is the leader, both followers differ.
+    const resultsDiffer = { index: expect.any(Number), commands: ['diverge'] };
+    const { id, at } = await vi.waitFor(async () => {
+      const statuses = await Promise.all(members.map((_, at) => cluster.statusOf(at)));
+      expect(statuses).toContainEqual(expect.objectContaining({ resultsDiffer }));
+      const at = statuses.findIndex((status) => status.resultsDiffer !== undefined);
+      return { id: statuses[at]!.id, at };
+    });
+    expect(await members[at]!.kv.status(id, patient)).toMatchObject({ resultsDiffer });
+    expect(await statusPageOf(members[at]!)).toMatchObject({ resultsDiffer });
+  });
+
   it.for(modes('wrapper'))('can be added to a running key-value cluster (%s)', async ([, mode]) => {
     await using cluster = await prepare(mode, 3);
     const [first] = await cluster.form('store');

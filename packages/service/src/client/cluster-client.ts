@@ -159,8 +159,9 @@ export class ClusterClient {
    * take part. Writes continue meanwhile. The default timeout is 60 seconds. Rejects also with `RAFT_OVERLOADED` during
    * another check, and with `RAFT_CHANNEL_REFUSED` if no server's version can run it.
    *
-   * With `repair`, the default timeout is 5 minutes. A repair that may have started is never retried, and rejects with
-   * `RAFT_UNKNOWN_OUTCOME` if it is interrupted.
+   * With `repair`, the members that differ from the leader load its state, which discards the writes that only they
+   * have, even acknowledged ones. The default timeout is then 5 minutes. A repair that may have started is never
+   * retried, and rejects with `RAFT_UNKNOWN_OUTCOME` if it is interrupted.
    */
   async check(options: CheckOptions = {}): Promise<CheckResult> {
     options = checkCall('check', options, [...callOptionNames, 'repair'], this.#dispatcher.options.logger);
