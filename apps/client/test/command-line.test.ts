@@ -108,6 +108,7 @@ const table: readonly (readonly [line: string, code: number, output: string | Re
   ['set k v --output raw', 2, 'raft-client: --output raw is only supported by get, not by set\n'],
   ['set k --value-file DIR/large', 2, /^raft-client: --value-file \S+ is larger than the limit of 2097152 bytes\n$/],
   // Help
+  ['check --help', 0, /discards\s+the\s+writes\s+that\s+only\s+they\s+have,\s+even\s+acknowledged\s+ones/],
   ['-v', 0, `${version}\n`],
   ['version', 0, `${version}\n`],
   ['-h', 0, /^raft-client COMMAND … \[options\]\n/],

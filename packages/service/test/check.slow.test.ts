@@ -24,6 +24,18 @@ it('finds the replica of a custom state machine that has diverged', async () => 
   expect([result.ok, statuses(result)]).toEqual([false, ['1 agrees', '2 differs', '3 agrees']]);
 });
 
+it('warns in the log that the advised repair discards writes', async () => {
+  const machines = new Map(['1', '2', '3'].map((id) => [id, bank()]));
+  const logged: string[] = [];
+  const { reach } = await startCluster((id) => machines.get(id)!, {
+    logger: (_, message) => void logged.push(message),
+  });
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  await machines.get('2')!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  await client.check();
+  expect(logged).toContainEqual(expect.stringMatching(/--repair.*discards the writes.*acknowledged/));
+});
+
 it('repairs a replica, but not from a leader that the others disagree with', async () => {
   const machines = new Map(['1', '2', '3'].map((id) => [id, bank()]));
   const { reach, leader } = await startCluster((id) => machines.get(id)!);
@@ -54,6 +66,21 @@ it('reports why automatic checks skip a server', async () => {
   vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);
   const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
   expect((await client.status('1')).autoCheckError).toBe('too large');
+});
+
+it('reports the commands whose results differ, up to 100 names of 200 characters', async () => {
+  const { reach, nodes } = await startCluster(bank);
+  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
+  expect(await client.status('1')).not.toHaveProperty('resultsDiffer');
+  const status = nodes[0]!.status();
+  const spy = vi.spyOn(nodes[0]!, 'status');
+  const reported = async (commands: string[]) => {
+    spy.mockReturnValue({ ...status, resultsDiffer: { index: 2 ** 40, commands } });
+    return (await client.status('1')).resultsDiffer;
+  };
+  expect(await reported(['hold', '付款'])).toStrictEqual({ index: 2 ** 40, commands: ['hold', '付款'] });
+  const { commands } = (await reported(Array<string>(101).fill('x'.repeat(201))))!;
+  expect(commands).toEqual(Array(100).fill(`${'x'.repeat(199)}…`));
 });
 
 it("reports the version of a server's state machine only if it has one", async () => {

@@ -41,7 +41,10 @@ function conclusionOf(checked: CheckResult): string[] {
     lines.push(repaired.length === 0 ? 'no member was repaired' : `${nodes(repaired)} loaded the leader's state`);
   lines.push(summaryOf(checked));
   if (members.some(({ status }) => status === 'differs'))
-    lines.push('fix the cause, then run "raft-client check --repair"; see docs/operations/checking-replicas.md');
+    lines.push(
+      'fix the cause, make a member with the right state the leader, then run "raft-client check --repair"',
+      'a repair discards the writes that only the replaced members have, even acknowledged ones; see docs/operations/checking-replicas.md',
+    );
   return lines;
 }
 

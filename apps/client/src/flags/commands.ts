@@ -40,7 +40,10 @@ const inspected = text('backup', 'The file to inspect, or - for stdin', verbatim
 const stale = toggle('stale', 'Save the newest state among --peers without a quorum; it may lack acknowledged writes');
 const server = custom('server', 'The node', unescapeId, verbatim);
 const all = toggle('all', 'Change the settings of every server');
-const repair = toggle('repair', "Replace the state of the members that differ with the leader's, and check again");
+const repair = toggle(
+  'repair',
+  "Replace the state of the members that differ with the leader's, and check again. This discards the writes that only they have, even acknowledged ones",
+);
 const listLimit = integer('limit', 'Maximum number of keys', { min: 1, max: 1_000_000, default: 1000 });
 const jobPrefix = text('prefix', 'Select the jobs whose names start with this prefix', verbatim);
 const jobName = text('name', 'The cron job to run or remove', verbatim);

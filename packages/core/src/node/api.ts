@@ -166,6 +166,9 @@ export interface CheckOptions extends CallOptions {
    * Has each member that differs from the leader discard its state and load the leader's, one at a time, and returns the
    * result of another check. Members keep their logs and votes. The default timeout is then 5 minutes.
    *
+   * **This discards the writes that only those members have, even acknowledged ones.** First make a member with the right
+   * state the leader.
+   *
    * Throws {@link InvalidArgumentError} and changes nothing if another state is more common than the leader's, or could
    * have a majority with the members that were not checked. Throws {@link AbortedError} if the leader changes.
    */
