@@ -54,7 +54,7 @@ describe('the dashboard reports the problem:', () => {
   it.each<[string, LiveReport]>([
     ['', report()],
     [
-      'The state of node 3 differs from other members at index 8,000. Fix the cause, then run raft-client check --repair.',
+      'The state of node 3 differs from other members at index 8,000. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/checking-replicas.md.',
       report({ 2: { lastCheck: { index: 8000, differing: ['3'] } } }),
     ],
     ['', report({ 2: { lastCheck: { index: 7, differing: ['3'] } }, 3: { lastCheck: { index: 8, differing: [] } } })],
@@ -214,4 +214,27 @@ it('reports that automatic checks skip a node, which is still healthy', () => {
   const skipped = report({ 2: { autoCheckError: 'too large' } });
   expect(say(findSkippedChecks(skipped))).toBe('Automatic checks skip node 2: too large.');
   expect(findProblems(skipped)).toEqual([]);
+});
+
+it('warns once that a repair discards writes, in both languages', () => {
+  const problems = findProblems(report({ 1: { ...leading, lastCheck: { index: 8, differing: ['2', '3'] } } }));
+  const advice = (words: typeof en) => problems.map((each) => each(words)).filter((text) => text.includes('--repair'));
+  expect(advice(en)).toEqual([expect.stringMatching(/discards the writes.*acknowledged/)]);
+  expect(advice(zh)).toEqual([expect.stringMatching(/丢弃.*已确认的写入/)]);
+});
+
+it('names the members and commands whose results differ, before it advises a repair', () => {
+  const problems = findProblems(
+    report({
+      2: { resultsDiffer: { index: 7000, commands: ['hold'] }, lastCheck: { index: 8000, differing: ['1'] } },
+      3: { resultsDiffer: { index: 7001, commands: ['a', 'b', 'c', 'd', 'e', 'f'] } },
+    }),
+  );
+  expect(problems.slice(0, 3).map((each) => say([each]))).toEqual([
+    'Node 2 has different results than the leader recorded, starting at index 7,000. Commands: hold.',
+    'Node 3 has different results than the leader recorded, starting at index 7,001. Commands: a, b, c, d, e, ….',
+    expect.stringMatching(/on the leader.*docs\/library\/edited-commands\.md/),
+  ]);
+  expect(problems[0]!(zh)).toMatch(/节点 2 .*7,000.*hold/);
+  expect(problems[2]!(zh)).toContain('docs/library/edited-commands.md');
 });
