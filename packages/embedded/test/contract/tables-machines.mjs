@@ -1,4 +1,4 @@
-// Two releases of a shop. The second adds an index.
+// Releases of a shop. The second version adds an index.
 import { mkdirSync } from 'node:fs';
 import { defineTables, table } from '@raft/core';
 
@@ -70,3 +70,14 @@ export const indexedShop = defineTables({
   },
   alarms,
 });
+
+/** Releases with different bonuses have the same version. @param {number} bonus */
+export const shopWithBonus = (bonus) =>
+  defineTables({
+    version: 1,
+    stopIfResultsDiffer: true,
+    tables,
+    commands: { ...commands, reward: (db, /** @type {string} */ user) => deposit(db, user, bonus) },
+    queries,
+    alarms,
+  });

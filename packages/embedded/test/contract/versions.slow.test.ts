@@ -313,6 +313,25 @@ describe.concurrent('a versioned stateMachine', () => {
     expect(await restored.app.read(['cheapest'], patient)).toEqual(byPrice);
   });
 
+  it.for(modes('thread'))('stops an edited release at its first member, and rolls back (%s)', async ([, mode]) => {
+    // A member that takes part in an election would only log the difference.
+    const electionTimeoutMs = { min: 3000, max: 4000 };
+    await using cluster = await prepare({ ...mode, options: { ...mode.options, electionTimeoutMs } }, 3);
+    const members = await cluster.form('unedited');
+    await members[0]!.app.propose(['deposit', 'ada', 1], patient);
+    const statuses = await Promise.all(members.map((_, at) => cluster.statusOf(at)));
+    const at = statuses.findIndex(({ role }) => role !== 'leader');
+    const edited = await cluster.deploy(at, 'edited');
+    await edited.app.read(['wallet', 'ada'], patient);
+    expect(await members[(at + 1) % 3]!.app.propose(['reward', 'ada'], patient)).toBe(2);
+    await vi.waitFor(() => expect(edited.fatal[0]?.message).toMatch(/reward wrote other rows/));
+
+    await cluster.deploy(at, 'unedited');
+    for (const { app, fatal } of cluster.running)
+      expect([await app.read(['wallet', 'ada'], patient), fatal]).toMatchObject([{ balance: 2 }, []]);
+    await vi.waitFor(async () => expect(await cluster.remote.check()).toMatchObject({ ok: true }));
+  });
+
   it.for(modes('shared, thread'))('reports a command whose results differ (%s)', async ([, mode]) => {
     await using cluster = await prepare(mode, 3);
     const members = await cluster.form('shop');
