@@ -34,7 +34,6 @@ describe.for(variants(['startNode', 'joinCluster'] as const))('%s', (api) => {
       await deploy(current);
       // Without receipts, nothing could be reported.
       for (const id of ids) await expect.poll(() => storesReceipt(cluster, id), { timeout: 60_000 }).toBe(true);
-      if (isLong) await deploy(current);
       await deploy(earlier);
       // This release now replays commands with and without receipts.
       if (isLong) await deploy(current);

@@ -48,7 +48,8 @@ const starters = {
       console.error(error);
       process.exit(1);
     });
-    await node.barrier();
+    // The accounts grow with each payment, so a replay can outlast the default timeout on a busy machine.
+    await node.barrier({ timeoutMs: 60_000 });
     return { node, writer: await node.openSession(), reader: node, close: () => node.stop() };
   },
 };
