@@ -13,6 +13,7 @@ const longOnly = {
   scratch: 10,
   'node-versions': 20,
   'node-tables': 20,
+  'node-edits': 20,
   'membership-versions': 5,
 };
 

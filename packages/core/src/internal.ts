@@ -8,7 +8,7 @@ export { clusterTables, clusterVersion } from './observe/cluster-version.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
 export { newClusterUuid, newUuid } from './consensus/extensions/uuid.js';
-export { isReceipt } from './node/receipts/format.js';
+export { decodeReceipt, isReceipt } from './node/receipts/format.js';
 export { deepEqual } from './serializer/deep-equal.js';
 export { prototypeOf } from './serializer/objects.js';
 export { Heap } from './util/heap.js';

@@ -3,7 +3,7 @@ import { runBatch } from './batch/batch.js';
 import type { Run } from './batch/levels.js';
 import { checkInteger, MAX_SEED } from './shared/options.js';
 
-const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-versions|membership-versions]
+const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-edits|node-versions|membership-versions]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
               [--log] [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
@@ -12,7 +12,7 @@ scratch and memory also select their storage. With --level recovery, they must s
 each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
 --log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().
 The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
-node-tables deploys the releases of a definition with tables.`;
+node-tables deploys the releases of a definition with tables. node-edits deploys and rolls back an edited command.`;
 
 function parse() {
   return parseArgs({

@@ -8,9 +8,10 @@ import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
-import { simulate, simulateTables, simulateVersions } from '../node/simulation.js';
+import { simulate, simulateEdits, simulateTables, simulateVersions } from '../node/simulation.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
+import { editsCoverage } from '../tables/edits.js';
 import { drawTablesProfile, tablesCoverage } from '../tables/node.js';
 import { drawVersionsProfile, versionsCoverage } from '../versions/node.js';
 
@@ -26,6 +27,7 @@ export interface Run extends SimulationOptions {
     | 'memory'
     | 'node-versions'
     | 'node-tables'
+    | 'node-edits'
     | 'membership-versions';
 }
 
@@ -51,6 +53,7 @@ export const levels: Readonly<Record<Run['level'], Level>> = {
   memory: deployment({ storage: 'memory' }),
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
   'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
+  'node-edits': { simulate: simulateEdits, drawProfile: drawTablesProfile, coverage: editsCoverage },
   'membership-versions': deployment({ app: 'versioned' }),
 };
 

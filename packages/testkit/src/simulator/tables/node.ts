@@ -1,7 +1,7 @@
 import { CommandVersionError } from '@raft/core';
 import type { NodeId } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
-import { simulatedChecks } from '@raft/core/internal';
+import { isReceipt, simulatedChecks } from '@raft/core/internal';
 import { tagged } from '../node/clients/tagged.js';
 import type { AnyMachine } from '../node/clients/tagged.js';
 import { createHash } from '../node/cluster/marked-store.js';
@@ -20,6 +20,7 @@ import type { VersionedRun, VersionedScene } from '../versions/run.js';
 import { tagDefinition } from '../versions/tagged-definition.js';
 import { buildSituations, isBuilding, paceBuilds, watchBuilds } from './builds.js';
 import { createModel } from './model.js';
+import { isStopForResults } from './receipt-checks.js';
 import { createShop, NEWEST, SINCE, USERS, VIEWS } from './shop.js';
 import type { Origin } from './shop.js';
 
@@ -28,7 +29,13 @@ const LAST_DEADLINE_MS = 60_000;
 /** How long a healthy cluster may take for all overdue alarms, if it can commit only one at a time. */
 const ALARMS_MS = 30_000;
 
-const situations = [...buildSituations, 'crashesDuringBuild', 'commandsRolledBack', 'alarmsFired'] as const;
+const situations = [
+  ...buildSituations,
+  'crashesDuringBuild',
+  'commandsRolledBack',
+  'alarmsFired',
+  'receiptsCommitted',
+] as const;
 
 export const tablesCoverage = (): SituationCounter =>
   new SituationCounter(
@@ -140,7 +147,9 @@ export class TablesRun implements VersionedRun {
   }
 
   logged(id: NodeId, event: unknown, message: string): void {
-    if (event === 'migration_failed' || event === 'alarm_failed' || event === 'index_failed')
+    // A stop is checked here, because a member may exit for any reason after a disk error.
+    const isFalseAlarm = event === 'results_differ' || isStopForResults(message);
+    if (isFalseAlarm || event === 'migration_failed' || event === 'alarm_failed' || event === 'index_failed')
       this.#scene.violated(new Violation(`${id} logged: ${message}`));
   }
 
@@ -164,6 +173,9 @@ export class TablesRun implements VersionedRun {
     this.#offsetMs += LAST_DEADLINE_MS;
     const hasNoOrders = (): boolean => scene.leader?.machine.query(['show', 'orders']) === '';
     await until(scene, 'overdue alarms do not fire', ALARMS_MS, hasNoOrders);
+    const { ledger } = scene.invariants;
+    for (let index = 1; index <= ledger.committedIndex; index++)
+      if (isReceipt(ledger.committed(index)!.entry)) this.#count('receiptsCommitted');
   }
 
   #drawCommand(): unknown[] {

@@ -22,7 +22,7 @@ const MAX_JUMP_MS = 30 * 86_400_000;
 /** With this clock, a definition never splits its work into slices. */
 const frozenClock: Clock = { now: () => 0, setTimer: () => ({ cancel() {} }), defer: (task) => queueMicrotask(task) };
 
-function referenceOf(machine: AnyMachine): Reference {
+export function referenceOf(machine: AnyMachine): Reference {
   const versions = hostVersions(machine, frozenClock)!;
   return {
     machine: withWallClock(new TaggedMachine(machine), () => 0),

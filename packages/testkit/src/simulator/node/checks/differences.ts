@@ -42,6 +42,11 @@ export class Differences {
     };
   }
 
+  /** The command at `index` ran in an edited release, so a later check may report a difference. */
+  allow(id: NodeId, index: LogIndex): void {
+    this.#planted.push({ id, index });
+  }
+
   stepped({ id, lastCheck }: NodeStatus, isDuringFault: boolean): void {
     if (lastCheck === undefined) return;
     const { index, differing } = lastCheck;

@@ -1,5 +1,14 @@
 import { createNode, RaftError } from '@raft/core';
-import type { Address, Applied, MembershipChange, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type {
+  Address,
+  Applied,
+  LogIndex,
+  MembershipChange,
+  NodeId,
+  NodeStatus,
+  RaftNode,
+  RaftNodeOptions,
+} from '@raft/core';
 import type { DiskLosses, Replica } from '../../shared/disk-losses.js';
 import { membersOf } from '../../shared/ledger.js';
 import type { EventQueue } from '../../shared/event-queue.js';
@@ -60,7 +69,10 @@ export interface World {
   readonly agenda: EventQueue;
   readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
-  readonly differences: { attach(id: NodeId, machine: Machine, process: Process): void };
+  readonly differences: {
+    attach(id: NodeId, machine: Machine, process: Process): void;
+    allow(id: NodeId, index: LogIndex): void;
+  };
   readonly diskLosses: DiskLosses;
   readonly invariants: Invariants;
   readonly leaderJobs: LeaderJobChecks;
@@ -112,6 +124,8 @@ export class NodeMember implements NodeVictim {
   readonly #calls = new Set<() => void>();
   /** Whether a node of another cluster runs under this id and address. */
   isReplaced = false;
+  /** The last process that the operator has asked for a snapshot. */
+  snapshotRequestGeneration = 0;
   /** The disk failed during the current process, so the node is allowed to shut down. */
   #mayFail = false;
   /** A restart was requested after such an error, while the process was still running. */
