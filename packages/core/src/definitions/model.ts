@@ -35,6 +35,8 @@ export interface Model {
   readonly isKeyed: boolean;
   /** Present for `defineTables`, whose keys are the ids of its rows. */
   readonly schema?: Schema;
+  /** Whether its store reports each command to `MachineHost.receipts`. A `previous` from an earlier release does not. */
+  readonly recordsRuns?: boolean;
   /** For each of those tables that has silently lost its alarm, the version that omitted it. */
   readonly omittedAlarms?: ReadonlyMap<string, number>;
   /** The tables of the previous model that must be empty before this one removes them. */

@@ -158,7 +158,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
     this.#storage = this.#instruments.observer.storage(this.#stalls?.wrap(options.storage) ?? options.storage);
     this.#transport = options.transport;
-    const receipts = traits.versions && new Receipts(this.#options, traits.versions.stopsIfResultsDiffer === true);
+    const receipts = traits.versions && new Receipts(this.#options, traits.versions);
     const warnings = new MachineWarnings(options, this.#options, receipts);
     warnings.atStart(traits);
     this.#lease = new MachineLease(options.stateMachine, traits, warnings, this.id, this.#options.groupId);

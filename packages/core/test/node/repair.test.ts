@@ -72,7 +72,7 @@ test('acknowledgments of earlier entries do not cancel the transfer', async () =
 
 test('refuses to overwrite the majority, until one of its members leads', async () => {
   await startWithFees([2, 1, 1]);
-  await expect(repair()).rejects.toThrow(/nodes 2, 3 agree with each other.*transfer-leader/);
+  await expect(repair()).rejects.toThrow(/nodes 2, 3 agree with each other.*transfer-leader.*discards the writes/);
   await shop.run(shop.node('1').transferLeadership('2'));
   expect(await repair()).toMatchObject({ ok: true, repaired: ['1'] });
   expect(await shop.read('1')).toEqual([1]);

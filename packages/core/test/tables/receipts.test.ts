@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '../../src/index.js';
 import type { Applied, StateMachine } from '../../src/index.js';
+import { chainBefore } from '../../src/definitions/versions/chain.js';
 import { isReceipt } from '../../src/node/receipts/format.js';
 import type { Options } from '../node/support/cluster.js';
 import { watch } from '../node/support/outcome.js';
@@ -109,6 +110,31 @@ describe('a replay', () => {
     expect(t.node('1').status().resultsDiffer).toEqual({ index, commands: ['hold'] });
   });
 
+  test('notices a command that was deleted from the active version', async () => {
+    await start(seats(150), ['1']);
+    await holdAndPay('1', 'x');
+    await kill('1');
+    await restart('1', seats(150, { version: 2, previous: seats(150, { commands: {} }), automatic: false }));
+    expect(t.node('1').status().resultsDiffer?.commands).toEqual(['note', 'hold', 'pay']);
+  });
+
+  test.each([
+    ['', 'x', '(unknown) did not run'],
+    ['x', '', 'note was not skipped'],
+  ])('notices a wrapper that skipped the key %j, and now skips %j', async (before, after, problem) => {
+    const skipping = (key: string) => () => {
+      const machine = seats(150)() as StateMachine<Row>;
+      const applyOne = (entry: Applied<Row>) => entry.command[1] !== key && (machine.apply([entry]) as Row[])[0];
+      return { ...machine, apply: (entries: Applied<Row>[]) => entries.map(applyOne) };
+    };
+    await start(skipping(before), ['1']);
+    for (const key of 'xy') await t.propose('1', 'note', key);
+    await t.clock.advance(300);
+    await kill('1');
+    await restart('1', skipping(after));
+    expect(t.errors()).toEqual([expect.stringContaining(problem)]);
+  });
+
   test('notices an edited alarm', async () => {
     const release = (refund: number) =>
       seats(0, { alarms: { b: { at: (row: Row) => row.at, run: (db: Db) => db.b.set('due', { refund }) } } });
@@ -144,6 +170,28 @@ describe('in a cluster', () => {
     await kill(leader);
     await t.clock.advance(1000);
     expect(reported()).toEqual([edited]);
+  });
+
+  test('a member whose definition is from a release without receipts reports nothing', async () => {
+    await start(seats(150));
+    const previous = seats(150);
+    for (const model of chainBefore({ previous } as never)) Reflect.deleteProperty(model, 'recordsRuns');
+    await restart(followers()[0], seats(150, { version: 2, previous, ...stopping }));
+    await holdAndPay(t.leader(), 'x');
+    expect(t.errors()).toEqual([]);
+  });
+
+  test('a member that catches up from a snapshot in the middle of a receipt reports nothing', async () => {
+    await start(seats(150, stopping), undefined, { retainedEntries: 0 });
+    const [leader, [lagging]] = [t.leader(), followers()];
+    t.cluster.network.isolate(lagging);
+    for (const seat of 'xy') await t.propose(leader, 'hold', seat);
+    await t.run(t.node(leader).snapshot());
+    await holdAndPay(leader, 'z');
+    t.cluster.network.heal();
+    await t.clock.advance(2000);
+    expect(t.logged('snapshot')).toContainEqual(expect.objectContaining({ id: lagging }));
+    expect([await t.read(lagging, 'seat', 'z'), t.errors()]).toEqual([{ price: 2150, isPaid: true }, []]);
   });
 
   const wrappers: Record<string, (machine: StateMachine<Row>) => object> = {
@@ -345,6 +393,7 @@ describe('the cost of receipts', () => {
 
   test('a group that is rarely used is quiescent right after each command', async () => {
     await start(seats(150), undefined, { quiesce: true, autoCheck: false });
+    t.cluster.network.setFaults({ delayMs: { min: 1, max: 1 } });
     const sent = () => t.cluster.members.map(({ sends }) => sends.length);
     // The pause is just too long for steady use, unless receipts count as calls.
     for (let round = 0; round < 20; round++) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hashWrites } from '../../src/definitions/tables/write-hash.js';
 import { timeOf } from '../../src/consensus/extensions/log-time.js';
-import { decodeReceipt, encodeReceipt, isReceipt, REJECTED } from '../../src/node/receipts/format.js';
+import { decodeReceipt, encodeReceipt, isReceipt, REJECTED, startOfReceipt } from '../../src/node/receipts/format.js';
 import { EntryType } from '../../src/index.js';
 
 const write = (stored: object | undefined, row: object | undefined, id = 'a\0x') => ({ id, stored, row }) as never;
@@ -9,7 +9,7 @@ const hashOf = (stored: object | undefined, row: object | undefined) => hashWrit
 
 const values = (): unknown[] => [
   ...[undefined, null, true, false, 0, -0, 1, 1.5, 2 ** 53, Number.NaN, Infinity, 1n],
-  ...['', '1', 'null', 'ab', 'ba', 'abc', 'abd', 'ab\0', 'é😀'],
+  ...['', '1', 'null', 'ba', 'ab', 'abc', 'abd', 'ab\0', 'é😀'],
   ...[[], [1], [1, 2], [2, 1], [[1], 2], [undefined], {}, { 0: 1 }, { a: 1, b: 2 }, { a: 2, b: 1 }, { constructor: 1 }],
   ...[new Date(1), new Date(2), new Date(Number.NaN), Uint8Array.of(), Uint8Array.of(1), Uint8Array.of(1, 2)],
   ...[new Set(), new Set([1, 2]), new Set([2, 1]), new Map(), new Map([[1, 2]]), new Map([[1, 3]])],
@@ -38,6 +38,7 @@ test('the hash depends on the keys of the rows, but not on the order of writes o
 
 test('unchanged values are not part of the hash, so a long text costs nothing', () => {
   expect(hashOf({ text: 'x', n: 1 }, { text: 'x', n: 2 })).toBe(hashOf({ text: 'y', n: 1 }, { text: 'y', n: 2 }));
+  expect(hashOf({ text: 'x' }, { text: 'x!' })).toBe(hashOf({ text: 'y' }, { text: 'y!' }));
 });
 
 test('shared objects are visited once, and count wherever they appear', () => {
@@ -56,15 +57,15 @@ test('receipts keep format 1', () => {
   const inserts = all.map((row) => hashOf(undefined, row));
   const updates = all.map((row, at) => hashOf(all.at(at - 1), row));
   const commands = [...inserts, ...updates, REJECTED].map((hash, at) => ({ index: 2 ** 40 + at * at, hash }));
-  const data = encodeReceipt(commands);
+  const data = encodeReceipt(2 ** 40 - 7, commands);
   expect(Buffer.from(data).toString('base64')).toMatchInlineSnapshot(
-    `"cmVjZWlwdAGAgICAgCABAAAAAUu1nSkDHqGYjAUl5xV2B87Ec/IJJhPajwsotbO0DfNs+9YPpYNQGRGZdopRE1dVkIkV+JUanhe9O/cCGRDzgU0bA2MHzB2HuuVdH6U8/mchHKIpWiP2fQOdJev7xLEnqFmzbinbnYnoK/dEPaQt2/2h6C9LVzA4MdplrnMzfQVRCTXFu1FHN5ntdI05PnnMuDuyyteoPQIOekw/VpuWuUHx68RMQ9hKpfFF99a3gUdhP8UiSbU+VfxLbSBQAU2f2HxMT2BuIXpR2FXSr1NbERAHVaVSa+VXebp+5lnGrwaxWx+BlSxdS7WdKV8eoZiMYSXnFXZjzsRz8mUmE9qPZyi1s7Rp82z71mulg1AZbZl2ilFvV1WQiXH4lRqec7079wJ1EPOBTXcDYwfMeYe65V17pTz+Z30coilaf/Z9A52BAev7xLGDAahZs26FAdudieiHAfdEPaSJAdv9oeiLAUtXMDiNAbH+/aCPAWYHd9qRASRArRuTAZntdI2VAT55zLiXAbLK16iZAbNZifSbAVablrmdAexzCaWfAdhKpfGhAffWt4GjAWE/xSKlAbU+VfynAW0gUAGpAczrMrarAWBuIXqtAdhV0q+vAQvS0L2xAaVSa+WzAXm6fua1Aau9Pl+3AQAAAAA="`,
+    `"cmVjZWlwdAH5/////x8HAQAAAAFLtZ0pAx6hmIwFJecVdgfOxHPyCSYT2o8LKLWztA3zbPvWD6WDUBkRmXaKURNXVZCJFfiVGp4XvTv3AhkQ84FNGwNjB8wdh7rlXR+lPP5nIfZ9A50jHKIpWiXr+8SxJ6hZs24p252J6Cv3RD2kLdv9oegvS1cwODHaZa5zM30FUQk1xbtRRzeZ7XSNOT55zLg7ssrXqD0CDnpMP1ablrlB8evETEPYSqXxRffWt4FHYT/FIkm1PlX8S20gUAFNn9h8TE9gbiF6UdhV0q9TWxEQB1WlUmvlV3m6fuZZxq8GsVsfgZUsXUu1nSlfHqGYjGEl5xV2Y87Ec/JlJhPaj2cotbO0afNs+9ZrpYNQGW2ZdopRb1dVkIlx+JUannO9O/cCdRDzgU13A2MHzHkFNF3Pe6U8/md99n0DnX8coilagQHwxqldgwGoWbNuhQHbnYnohwH3RD2kiQHb/aHoiwFLVzA4jQGx/v2gjwFmB3fakQEkQK0bkwGZ7XSNlQE+ecy4lwGyyteomQGzWYn0mwFWm5a5nQHscwmlnwHYSqXxoQH31reBowFhP8UipQG1PlX8pwFtIFABqQHM6zK2qwFgbiF6rQHYVdKvrwEL0tC9sQGlUmvlswF5un7mtQGrvT5ftwEAAAAA"`,
   );
-  expect(decodeReceipt(data)).toEqual(commands);
+  expect([startOfReceipt(data), decodeReceipt(data)]).toEqual([2 ** 40 - 7, commands]);
 });
 
 test('no release mistakes a receipt for a time entry, and a later format is skipped', () => {
-  const entry = { type: EntryType.empty, data: encodeReceipt([{ index: 1, hash: 1 }]) };
+  const entry = { type: EntryType.empty, data: encodeReceipt(0, [{ index: 1, hash: 1 }]) };
   expect([isReceipt(entry), timeOf(entry), isReceipt({ ...entry, type: EntryType.command })]).toEqual([
     true,
     undefined,

@@ -115,6 +115,8 @@ export function defineTables(given: object): () => unknown {
     initial: new Uint8Array(),
     isKeyed: true,
     schema,
+    // The objects of a custom codec may differ between members, or hide their data.
+    recordsRuns: format.text !== undefined,
     omittedAlarms: omittedAlarms(given as AnyTables, before),
     droppedIfEmpty: Object.keys(migrate).filter((name) => migrate[name] === 'dropIfEmpty'),
     commands: { ...definition.commands, ...(hasAlarms && { [ALARM]: alarmCommand(schema) }) },

@@ -96,8 +96,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       if (transaction.failure !== undefined) throw transaction.failure.error;
       const { result, writes } = outcome;
       if (transaction.hasReachedUseLimit) hosts.first?.limitReached?.(name, index, TOO_MANY_USES);
-      // The objects of a custom codec may differ between members, or hide their data.
-      if (format.text !== undefined) hosts.first?.receipts?.ran(index, name, hashOfOutcome(outcome));
+      if (model.recordsRuns === true) hosts.first?.receipts?.ran(index, name, hashOfOutcome(outcome));
       // This comes first, because the second run may change an object that both runs pass to `set`.
       if (!(result instanceof CommandRejectedError)) warnOfLostChange(name, transaction);
       checkAgain?.(outcome);

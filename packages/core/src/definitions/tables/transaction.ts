@@ -12,7 +12,7 @@ import { idOf, keyOf } from '../keyed/row-ids.js';
 import type { TableSchema } from './schema.js';
 import type { ListOptions, Page } from './types.js';
 
-// These limits decide whether a command in the log is rejected, so they can never change.
+// These limits decide whether a command in the log is rejected, so changing one changes the results of a replay.
 const MAX_ROWS = 100_000;
 /** A command may have changed any row that it has received, so a list looks at those again, and skips their old positions. */
 const MAX_RECHECKS = 2_000_000;

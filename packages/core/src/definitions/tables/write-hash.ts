@@ -24,6 +24,7 @@ const Kind = {
   date: 9,
   bytes: 10,
   length: 11,
+  suffix: 12,
 } as const;
 
 /** The last result for each object. Without it, a row whose objects share their children could take exponential time. */
@@ -42,6 +43,8 @@ const add = (sum: number, key: string, change: number): number =>
 
 function hashChange(old: unknown, value: unknown, known: Known | undefined): number {
   if (Object.is(old, value)) return UNCHANGED;
+  if (typeof old === 'string' && typeof value === 'string' && value.slice(0, old.length) === old)
+    return mix(Kind.suffix, hashString(value.slice(old.length)));
   if (!isObject(value)) return hashPrimitive(value);
   const last = known?.get(value);
   if (last !== undefined && last.old === old) return last.hash;

@@ -58,9 +58,9 @@ export function chainOf(model: Model): Chain {
   return [...earlier, model];
 }
 
-function checkStopOption({ definition: { stopIfResultsDiffer }, format, schema }: Model): void {
+function checkStopOption({ definition: { stopIfResultsDiffer }, recordsRuns }: Model): void {
   checkOptional('stopIfResultsDiffer', stopIfResultsDiffer, 'boolean');
-  if (stopIfResultsDiffer === true && (schema === undefined || format.text === undefined))
+  if (stopIfResultsDiffer === true && recordsRuns !== true)
     throw new InvalidArgumentError(
       'stopIfResultsDiffer requires defineTables with the default codec or structuredCodec(), because only those record their results',
     );

@@ -2,6 +2,7 @@ import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from 
 import { offerTraits } from '../../node/machine/traits.js';
 import { KEEP_CODEC, wrapperError } from '../../node/machine/versions.js';
 import type { Versions } from '../../node/machine/versions.js';
+import { REJECTED } from '../../node/receipts/format.js';
 import { joined } from '../../node/snapshots/format/chunks.js';
 import { copyThrown } from '../../serializer/deep-copy.js';
 import type { LogIndex } from '../../types.js';
@@ -46,7 +47,10 @@ export function createVersionedMachine(chain: Chain): object {
     state.willRun();
     if (model.schema === undefined) state.willChange(model.isKeyed ? String(args[0]) : '');
     // The command was proposed just before the switch that removed it.
-    if (!Object.hasOwn(model.commands, name)) return new CommandRejectedError(unavailable('commands', name));
+    if (!Object.hasOwn(model.commands, name)) {
+      if (model.recordsRuns === true) hosts.first?.receipts?.ran(index, name, REJECTED);
+      return new CommandRejectedError(unavailable('commands', name));
+    }
     if (!model.isKeyed) changes.report('');
     const result =
       name === ALARM && alarms !== undefined
@@ -102,6 +106,7 @@ export function createVersionedMachine(chain: Chain): object {
     omittingAlarm: versionOmittingAlarm(chain),
     time,
     stopsIfResultsDiffer: chain.reduce((stops, { definition }) => definition.stopIfResultsDiffer ?? stops, false),
+    recordsAllRuns: chain.every(({ recordsRuns, schema }) => recordsRuns === true || schema === undefined),
     toCommandVersion: (version) => version,
     fromCommandVersion: (version) => version,
     active: () => state.version,

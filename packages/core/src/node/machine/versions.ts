@@ -20,6 +20,8 @@ export interface Versions {
   readonly time: LogTime;
   /** See `TablesDefinition.stopIfResultsDiffer`. A definition from an earlier release lacks it. */
   readonly stopsIfResultsDiffer?: boolean;
+  /** Whether every version with tables reports its commands to `MachineHost.receipts`. */
+  readonly recordsAllRuns?: boolean;
   /** Next to the key-value store, a command version is a pair. */
   toCommandVersion(version: number): number;
   fromCommandVersion(commandVersion: number): number;

@@ -4,8 +4,10 @@ import type { Logger } from '../../logger.js';
 import { mix } from '../../serializer/fingerprint.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ResultsDiffer } from '../api.js';
-import { decodeReceipt, encodeReceipt, isReceipt, REJECTED } from './format.js';
-import type { CommandHash } from './format.js';
+import type { Versions } from '../machine/versions.js';
+import { describeDifferences, differencesAfter, namesOf } from './differences.js';
+import type { Run } from './differences.js';
+import { decodeReceipt, encodeReceipt, isReceipt, startOfReceipt } from './format.js';
 
 // The log says which commands ran, but not what they did. If a constant that a command uses is edited, a replay silently
 // computes other rows than the ones that were acknowledged, and so does each member that already runs the edit. So the leader
@@ -22,22 +24,18 @@ const MAX_SNAPSHOT_WAIT_MS = 4 * INTERVAL_MS;
 
 const SEE = 'see docs/library/edited-commands.md';
 
-interface Run extends CommandHash {
-  readonly name: string;
-}
-
-interface Difference extends Run {
-  readonly expected: number;
-}
-
 export class Receipts {
   /** Cleared when a snapshot replaces the rows that differ. */
   status: ResultsDiffer | undefined;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #stops: boolean;
+  readonly #recordsAllRuns: boolean;
   /** The commands that this node has run, and for which it has not applied a receipt yet. In log order. */
   #runs: Run[] = [];
+  /** `#runs` has every command after this index. */
+  #start: LogIndex = 0;
+  #appliedIndex: LogIndex = 0;
   #lastDifferingIndex: LogIndex = 0;
   readonly #waiting = new Set<{ readonly index: LogIndex; end(): void }>();
   /** Both are set once the node runs. Before that, it may replay a part of its log. */
@@ -49,10 +47,11 @@ export class Receipts {
   #appended = { term: 0, through: 0 };
   #nextAt: number;
 
-  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, stopsIfResultsDiffer: boolean) {
+  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, versions: Versions) {
     this.#clock = clock;
     this.#logger = logger;
-    this.#stops = stopsIfResultsDiffer;
+    this.#stops = versions.stopsIfResultsDiffer === true;
+    this.#recordsAllRuns = versions.recordsAllRuns === true;
     this.#nextAt = clock.now();
   }
 
@@ -89,7 +88,8 @@ export class Receipts {
     this.#nextAt = now + INTERVAL_MS;
     for (let at = this.#countThrough(this.#appendedThrough); at < this.#runs.length; at += MAX_COMMANDS_PER_RECEIPT) {
       const runs = this.#runs.slice(at, at + MAX_COMMANDS_PER_RECEIPT);
-      if (!raft.appendReceipt(encodeReceipt(runs), now)) return;
+      const start = Math.max(this.#start, this.#appendedThrough);
+      if (!raft.appendReceipt(encodeReceipt(start, runs), now)) return;
       this.#appended = { term: raft.term, through: runs.at(-1)!.index };
     }
   }
@@ -106,9 +106,13 @@ export class Receipts {
 
   /** Call this with each batch, after its commands have run and before their callers get a result. Throws if the node must stop. */
   applied(entries: readonly Entry[]): void {
+    const lastIndex = entries.at(-1)!.index;
+    // After a gap, a snapshot has replaced the state.
+    if (entries[0]!.index !== this.#appliedIndex + 1) this.#takeThrough(entries[0]!.index - 1);
+    this.#appliedIndex = lastIndex;
     // A wrapper may have made up an index.
-    while (this.#lastIndex > entries.at(-1)!.index) this.#runs.pop();
-    if (this.#runs.length === 0) return;
+    while (this.#lastIndex > lastIndex) this.#runs.pop();
+    if (this.#runs.length === 0 && !this.#recordsAllRuns) this.#start = lastIndex;
     for (const entry of entries) if (isReceipt(entry)) this.#compare(entry);
     if (this.#runs.length > MAX_UNCONFIRMED) this.#takeThrough(this.#runs[MAX_UNCONFIRMED / 2]!.index);
     for (const waiter of this.#waiting) if (this.#countThrough(waiter.index) === 0) waiter.end();
@@ -122,18 +126,13 @@ export class Receipts {
 
   #compare({ data, term }: Entry): void {
     const receipt = decodeReceipt(data);
-    const differences: Difference[] = [];
-    let at = 0;
-    // Either side may lack some commands, because it has started from a snapshot.
-    for (const run of this.#takeThrough(receipt.at(-1)!.index)) {
-      while (receipt[at]!.index < run.index) at++;
-      const { index, hash } = receipt[at]!;
-      if (index === run.index && hash !== run.hash) differences.push({ ...run, expected: hash });
-    }
+    // Either side may lack the earlier commands, because it has started from a snapshot.
+    const start = Math.max(startOfReceipt(data), this.#start);
+    const differences = differencesAfter(start, receipt, this.#takeThrough(receipt.at(-1)!.index));
     if (differences.length === 0) return;
     if (this.#stopsIn(term))
       throw new Error(
-        `${describe(differences)}; stopIfResultsDiffer has left the stored data unchanged, so start the previous release; ${SEE}`,
+        `${describeDifferences(differences)}. The stored data is unchanged, so start the previous release, and review the calls that this member has served from that index on. If this release is not the edited one, start it with stopIfResultsDiffer: false; ${SEE}`,
       );
     const { index = differences[0]!.index, commands = [] } = this.status ?? {};
     const unreported = differences.filter(({ name }) => !commands.includes(name));
@@ -142,7 +141,7 @@ export class Receipts {
     this.status = { index, commands: [...commands, ...namesOf(unreported)] };
     this.#logger(
       'error',
-      `${describe(unreported)}; this member keeps running with its own results, and its next snapshot or clean stop makes them permanent; ${SEE}`,
+      `${describeDifferences(unreported)}. This member keeps running. If it has the edit, do not stop it cleanly, because a snapshot would store its results; ${SEE}`,
       { event: 'results_differ', index: unreported[0]!.index, commands: namesOf(unreported) },
     );
   }
@@ -161,6 +160,7 @@ export class Receipts {
   }
 
   #takeThrough(index: LogIndex): Run[] {
+    this.#start = Math.max(this.#start, index);
     return this.#runs.splice(0, this.#countThrough(index));
   }
 
@@ -195,15 +195,4 @@ export class Receipts {
       signal.addEventListener('abort', end);
     });
   }
-}
-
-const namesOf = (runs: readonly Run[]): string[] => [...new Set(runs.map(({ name }) => name))];
-
-function describe(differences: readonly Difference[]): string {
-  const examples = namesOf(differences).map((name) => {
-    const { index, hash, expected } = differences.find((each) => each.name === name)!;
-    const what = hash === REJECTED ? 'was rejected' : expected === REJECTED ? 'was not rejected' : 'wrote other rows';
-    return `${name} ${what} at index ${index}`;
-  });
-  return `commands have other results here than the leader recorded in the log: ${examples.join(', ')}. Either a command is not deterministic, or its code, a constant or a dependency was changed without a new version, on this member or on that leader`;
 }
