@@ -24,6 +24,7 @@ jobs:
           - --level memory --seeds 1000
           - --level node-versions --seeds 1000 --demand-coverage
           - --level node-tables --seeds 1000 --demand-coverage
+          - --level node-edits --seeds 1000
           - --level membership-versions --seeds 500 --demand-coverage
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -404,5 +404,6 @@ describe('the cost of receipts', () => {
       if (round > 10) expect(sent()).toEqual(after);
     }
     expect(receiptsOf('1')).toHaveLength(21);
+    t.cluster.network.setFaults({});
   });
 });
