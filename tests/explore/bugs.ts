@@ -138,14 +138,20 @@ export const bugs = {
   'a voter forgets its promise to the leader': {
     violates: 'one lease holder',
     file: 'election.ts',
-    replace: ' || (!isLeaderLost && isRecent(state, leaderContactAt))',
+    replace: ' || isRecent(state, isLeaderLost ? promisedAt : leaderContactAt)',
     with: '',
   },
   'a closed connection releases a voter from its promise': {
     violates: 'one lease holder',
+    file: 'election.ts',
+    replace: 'isLeaderLost ? promisedAt :',
+    with: 'isLeaderLost ? -Infinity :',
+  },
+  'a closed connection releases a candidate from its promise': {
+    violates: 'one lease holder',
     file: 'extensions/lost-leader.ts',
-    replace: 'isBoundByPromise(state) || ',
-    with: '',
+    replace: 'Math.max(now + graceMs, promiseEndsAt(state))',
+    with: 'now + graceMs',
   },
   'a round that asks for no promise earns a lease': {
     violates: 'one lease holder',

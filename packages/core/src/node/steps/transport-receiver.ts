@@ -43,8 +43,8 @@ export function transportReceiver(
     copyDetected,
     receive: (messages) => receive(messages.filter((message) => isValid(message, logger))),
     // Most groups only need to record the peer's connection state, which does not require a step.
-    peerDown(peer) {
-      if (steps.isScheduled || raft.recordPeerDown(peer)) steps.enqueue((now) => raft.peerDown(peer, now));
+    peerDown(peer, reconnectMs) {
+      if (steps.isScheduled || raft.recordPeerDown(peer)) steps.enqueue((now) => raft.peerDown(peer, now, reconnectMs));
       linkChanged(peer);
     },
     peerUp(peer) {
