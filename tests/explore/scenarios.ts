@@ -209,6 +209,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { crashes: 1, losses: 1 },
     bug: 'a closed connection releases a voter from its promise',
   },
+  'early-candidate': {
+    voters,
+    bounds: { clockSteps: 2, disconnects: 2, leaseReads: 1, timeouts: 1 },
+    only: { leaseReads: [1], timeouts: [2] },
+    deep: { heartbeats: 1, delays: 1 },
+    bug: 'a closed connection releases a candidate from its promise',
+  },
   'two-voters': {
     voters: ['1', '2'],
     learners: ['3'],

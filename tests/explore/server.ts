@@ -202,7 +202,7 @@ export class Server {
       state.writeSequence = state.persistedSequence = state.hardStateSequence = state.disk.rejectedSequence = 0;
     if (this.isTimed) return;
     // Safety must not depend on clocks, so every promise to a leader has already expired.
-    Object.assign(state, { leaderContactAt: -Infinity, earlierPromiseEndsAt: -Infinity });
+    Object.assign(state, { leaderContactAt: -Infinity, promisedAt: -Infinity, earlierPromiseEndsAt: -Infinity });
     state.drawElectionTimeout();
   }
 }

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { seededRandom } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { ClusterOptions, Member, Options, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -155,6 +156,17 @@ describe('a live leader whose connections are refused', () => {
     expect(seen).toEqual([1, 1]);
   });
 
+  test('keeps the vote of a follower that has promised it, even if the candidate has not', async () => {
+    const leader = await start();
+    cluster.network.block(({ from, to }) => from === '1' && to === '2');
+    const read = watch(leader.node.read('all', { level: 'lease' }));
+    await cluster.clock.advance(1);
+    expect(read.end).toBe('done');
+    cluster.network.isolate('1');
+    expect(await failoverMs()).toBeGreaterThanOrEqual(MIN_TIMEOUT_MS - 1);
+    expect(hasCampaigned(cluster.member('2'))).toBe(true);
+  });
+
   test('keeps its followers for an election timeout if it is an earlier release, which always has a lease', async () => {
     const leader = await start(undefined, {
       transport: (id) => ({
@@ -236,4 +248,57 @@ describe('a live leader is not deposed', () => {
       await cluster.clock.advance(200);
     }),
   );
+});
+
+describe('on a link with a round trip of 20 ms', () => {
+  const leader = (except?: string): Member | undefined =>
+    cluster.members.find(({ id, node }) => id !== except && node.status().role === 'leader');
+
+  async function startDistant(): Promise<void> {
+    const random = seededRandom(7919);
+    let isElected = false;
+    // The first node wins the first election.
+    await start((id) => ({ random: () => (isElected ? random() : (Number(id) - 1) / 3) }));
+    isElected = true;
+    cluster.network.setFaults({ delayMs: { min: 10, max: 10.5 } });
+    await cluster.clock.advance(2000);
+  }
+  afterEach(async () => {
+    cluster.network.setFaults({});
+    await cluster.clock.advance(20);
+  });
+
+  async function cutOffLeader(ms: number): Promise<void> {
+    cluster.network.isolate(leader()!.id);
+    await cluster.clock.advance(ms);
+    cluster.network.heal();
+  }
+
+  test('a leader that returns during an early election does not leave the group without one', async () => {
+    await startDistant();
+    for (let ms = 40; ms <= 110; ms += 3) {
+      await cutOffLeader(ms);
+      await cluster.clock.advance(200);
+      const write = watch(cluster.member('1').node.propose('a'));
+      await cluster.clock.advance(50);
+      expect([ms, write.end]).toEqual([ms, 'done']);
+      await cluster.clock.advance(1000);
+    }
+  });
+
+  test('pre-votes that crossed during a reset do not split the vote after a later crash', async () => {
+    await startDistant();
+    for (let crash = 0; crash < 15; crash++) {
+      for (let reset = 0; reset < 6; reset++) {
+        await cutOffLeader(64);
+        await cluster.clock.advance(600);
+      }
+      const { id } = leader()!;
+      cluster.network.isolate(id);
+      await cluster.clock.advance(200);
+      expect(leader(id)).toBeDefined();
+      cluster.network.heal();
+      await cluster.clock.advance(1300);
+    }
+  });
 });
