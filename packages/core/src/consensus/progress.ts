@@ -122,6 +122,11 @@ export class Progress {
     return this.state === 'replicate' && this.nextIndex - 1 > this.matchIndex;
   }
 
+  /** The follower's last entry if everything in flight arrives, and if it accepts the current probe. */
+  get lastSentIndex(): LogIndex {
+    return this.state === 'replicate' ? this.nextIndex - 1 : Math.max(this.matchIndex, this.#probedTo);
+  }
+
   get hasRoom(): boolean {
     if (this.state === 'snapshot') return false;
     if (this.state === 'probe') return !this.probing;

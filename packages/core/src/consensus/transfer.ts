@@ -8,7 +8,7 @@ import { isReachable } from './extensions/quiescence.js';
 import { isSoleVoter } from './extensions/sole-voter.js';
 import type { Progress } from './progress.js';
 import { quorumValue } from './quorum.js';
-import type { Leader, RaftState } from './state.js';
+import type { Leader, RaftState, Transfer } from './state.js';
 
 // Leadership transfer (thesis, section 3.10): the leader stops accepting proposals, brings the target's log up to date,
 // and sends TimeoutNow. The target then starts an election immediately.
@@ -20,7 +20,8 @@ export function transferLeadership(state: RaftState, target: NodeId | undefined)
   const message =
     chosen === undefined ? 'no other voter is reachable; retry when one is available' : validateTarget(state, chosen);
   if (chosen === undefined || message !== undefined) return { why: 'invalid', message: message ?? '' };
-  begin(state, chosen, { isRequested: true, mustStepDown: state.transfer?.mustStepDown ?? false });
+  const mustStepDown = state.transfer?.mustStepDown ?? false;
+  begin(state, chosen, { isRequested: true, mustStepDown, acceptsAnyVoter: target === undefined });
   return undefined;
 }
 
@@ -35,19 +36,26 @@ function validateTarget(state: Leader, target: NodeId): string | undefined {
 function begin(
   state: RaftState,
   target: NodeId,
-  how: { readonly isRequested: boolean; readonly mustStepDown: boolean },
+  how: { readonly isRequested: boolean; readonly mustStepDown: boolean; readonly acceptsAnyVoter?: boolean },
 ): void {
   const deadline = state.now + state.electionTimeoutsMs.max;
-  state.transfer = { target, ...how, term: state.currentTerm, deadline, sentRound: 0 };
+  state.transfer = {
+    target,
+    acceptsAnyVoter: false,
+    ...how,
+    term: state.currentTerm,
+    deadline,
+    sentRound: 0,
+    sentTo: undefined,
+  };
 }
 
 /** The reachable voter with the most entries. */
 function bestSuccessor(state: Leader, leastPriority = 1): NodeId | undefined {
   let best: { readonly id: NodeId; readonly progress: Progress } | undefined;
   for (const id of state.configuration.voters) {
-    const progress = state.leader.progress.get(id);
-    if (progress === undefined || progress.hasOtherStorage || progress.priority < leastPriority) continue;
-    if (!isReachable(state, id, progress)) continue;
+    const progress = availableFollower(state, id);
+    if (progress === undefined || progress.priority < leastPriority) continue;
     if (best === undefined || progress.matchIndex > best.progress.matchIndex) best = { id, progress };
   }
   return best?.id;
@@ -65,7 +73,7 @@ export function transferAway(state: Leader, { mustStepDown }: { readonly mustSte
     return true;
   }
   const target = mustStepDown ? anySuccessor(state) : bestSuccessor(state);
-  if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown });
+  if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown, acceptsAnyVoter: mustStepDown });
   return target !== undefined;
 }
 
@@ -129,15 +137,33 @@ export function continueTransfer(state: Leader): void {
     transfer.deadline = state.now + state.electionTimeoutsMs.max;
     return;
   }
-  if (state.leader.progress.get(transfer.target)?.matchIndex !== state.log.lastIndex) return;
+  const to = readyVoter(state, transfer);
+  if (to === undefined) return;
   transfer.sentRound = state.leader.round;
-  sendTimeoutNow(state, transfer.target);
+  transfer.sentTo = to;
+  sendTimeoutNow(state, to);
+}
+
+/**
+ * The voter that can take over now. If any voter will do, the target has half an election timeout to catch up, and then
+ * one with the whole log is asked instead, even with priority 0. That voter may be unable to campaign, so the target
+ * is still asked once it has caught up.
+ */
+function readyVoter(state: Leader, { acceptsAnyVoter, deadline, target }: Transfer): NodeId | undefined {
+  const { electionTimeoutsMs, leader, log, now, options } = state;
+  const isReady = (id: NodeId | undefined): boolean =>
+    id !== undefined && leader.progress.get(id)?.matchIndex === log.lastIndex;
+  if (isReady(target)) return target;
+  const waitedMs = now - (deadline - electionTimeoutsMs.max);
+  if (!acceptsAnyVoter || waitedMs < options.electionTimeoutMs.min / 2) return undefined;
+  return [bestSuccessor(state), bestSuccessor(state, 0)].find(isReady);
 }
 
 function sendTimeoutNow(state: Leader, to: NodeId): void {
   // Revoke the lease, because voters will vote for the target even though this leader is alive.
   state.leader.isLeaseRevoked = true;
-  const inOrder = state.leader.progress.get(to)?.isAhead === true;
+  const progress = state.leader.progress.get(to);
+  const inOrder = progress !== undefined && progress.lastSentIndex > progress.matchIndex;
   state.messagesNow.push({
     type: 'timeoutNow',
     from: state.id,
@@ -157,37 +183,56 @@ export function receiveTimeoutNow(state: RaftState, message: TimeoutNow): void {
  */
 export function stepDownAfterRemoval(state: Leader): void {
   if (state.jobs === 'running') return;
-  const target = anySuccessor(state);
+  const target = immediateSuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
   const lastMessages = state.messagesNow;
   stepDown(state, 'this node is not a voter in the committed configuration', 'removed');
   state.messagesNow = lastMessages;
 }
 
-/**
- * Tells a successor to campaign, because this leader is about to stop. Unlike a transfer, it cannot wait until a follower
- * has acknowledged the whole log, and under load none has. TimeoutNow arrives behind the entries in flight instead, so the
- * follower that was sent the most entries gets every vote. If some of them are lost, an ordinary election follows.
- */
+/** Tells a successor to campaign, because this leader is about to stop. */
 export function nameSuccessor(state: Leader): void {
-  const { configuration, leader, transfer } = state;
-  const told = transfer !== undefined && transfer.sentRound > 0 ? transfer.target : undefined;
-  const available = [...leader.progress].filter(([id, one]) => !one.hasOtherStorage && isReachable(state, id, one));
   // The successor cannot count on this node's vote.
-  if (quorumValue(configuration, (id) => Number(available.some(([one]) => one === id))) === 0) return;
-  const sentIndex = (one: Progress): number => (one.state === 'replicate' ? one.nextIndex - 1 : one.matchIndex);
-  const [best] = available
-    .filter(([id]) => configuration.voters.includes(id))
+  if (quorumValue(state.configuration, (id) => Number(availableFollower(state, id) !== undefined)) === 0) return;
+  const target = immediateSuccessor(state);
+  if (target !== undefined) sendTimeoutNow(state, target);
+}
+
+/**
+ * The successor of a leader that cannot wait until a follower has acknowledged the whole log. Under load, none has.
+ * TimeoutNow arrives behind the entries in flight instead, so a follower wins if a quorum was sent no more entries than
+ * it was. If some of them are lost, an ordinary election follows.
+ *
+ * A voter with priority 0 may be unable to campaign, so it is chosen only if all others would lose.
+ */
+function immediateSuccessor(state: Leader): NodeId | undefined {
+  const { configuration, transfer } = state;
+  // A probe may be rejected, so it counts only toward a follower's own chance to win.
+  const expectedIndex = (one: Progress): number => (one.state === 'replicate' ? one.lastSentIndex : one.matchIndex);
+  const canWin = ({ lastSentIndex }: Progress): number =>
+    quorumValue(configuration, (id) => {
+      const voter = availableFollower(state, id);
+      return Number(voter !== undefined && expectedIndex(voter) <= lastSentIndex);
+    });
+  const [best] = [...state.leader.progress]
+    .filter(([id]) => configuration.voters.includes(id) && availableFollower(state, id) !== undefined)
     .toSorted(
       ([idA, a], [idB, b]) =>
         // The target of a transfer may be campaigning already, and a second candidate would split the vote.
-        Number(idB === told) - Number(idA === told) ||
+        Number(idB === transfer?.sentTo) - Number(idA === transfer?.sentTo) ||
+        canWin(b) - canWin(a) ||
         Math.sign(b.priority) - Math.sign(a.priority) ||
-        sentIndex(b) - sentIndex(a) ||
+        expectedIndex(b) - expectedIndex(a) ||
         b.priority - a.priority ||
         b.matchIndex - a.matchIndex,
     );
-  if (best !== undefined) sendTimeoutNow(state, best[0]);
+  return best?.[0];
+}
+
+/** The follower's progress, if it is reachable and its vote counts. */
+function availableFollower(state: Leader, id: NodeId): Progress | undefined {
+  const progress = state.leader.progress.get(id);
+  return progress !== undefined && !progress.hasOtherStorage && isReachable(state, id, progress) ? progress : undefined;
 }
 
 export function settleTransfer(state: RaftState): void {

@@ -312,7 +312,10 @@ export interface RaftNode<Command, Result, Query, Answer> {
   previewMembership(change: MembershipChange, options?: Pick<MembershipOptions, 'expected'>): MembershipPreview;
   /**
    * Transfers leadership to `target`, or to the most up-to-date voter (thesis, section 3.10). Resolves once that node
-   * is the leader. A follower forwards the call, like {@link RaftNode.changeMembership}. Throws {@link TransferError},
+   * is the leader. Without a `target`, a voter with priority 0 is chosen only if no other voter catches up within half
+   * of the minimum election timeout.
+   *
+   * A follower forwards the call, like {@link RaftNode.changeMembership}. Throws {@link TransferError},
    * {@link NotLeaderError}, {@link InvalidArgumentError}, {@link AbortedError} or {@link NodeStoppedError}.
    */
   transferLeadership(target?: NodeId, options?: CallOptions): Promise<void>;

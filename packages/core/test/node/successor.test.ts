@@ -69,6 +69,122 @@ describe('a leader that stops', () => {
     expect(leaders()).toEqual(['3']);
   });
 
+  describe('with a voter of priority 0', () => {
+    const ROUND_TRIP_MS = 10;
+    let sent: Message[] = [];
+
+    // Finish any transfer, and deliver the delayed messages.
+    afterEach(async () => {
+      for (const { node } of cluster.members) watch(node.stop());
+      await cluster.clock.advance(1000);
+    });
+
+    /** Node 3 has priority 0. Node 2 is `behind` entries behind, and receives one per round trip. */
+    async function lagging(behind: number, ids = ['1', '2', '3']): Promise<Member> {
+      const send = (group: string, messages: readonly Message[]): void => {
+        sent.push(...messages);
+        for (const message of messages) {
+          const delayMs = message.to === '2' && isBulk(message) ? ROUND_TRIP_MS : 0;
+          cluster.clock.setTimer(cluster.clock.now() + delayMs, () => cluster.transport('1').send(group, [message]));
+        }
+      };
+      const leader = await elect({
+        ids,
+        options: (id) => ({ priority: id < '3' ? 1 : 0, maxInflightMessages: 1, maxMessageBytes: 1024 }),
+        transport: (id) => (id === '1' ? { send } : {}),
+      });
+      for (let count = 0; count < behind; count++) watch(leader.node.propose('a'.repeat(1000)));
+      await cluster.clock.advance(1);
+      return leader;
+    }
+
+    /** The leader cannot tell a voter that is unable to campaign from one that is configured with priority 0. */
+    const ignoreTimeoutNow = (id: NodeId): unknown =>
+      cluster.network.block(({ type, to }) => type === 'timeoutNow' && to === id);
+
+    test('names that voter if the other one would lose the election', async () => {
+      const { node } = await lagging(100);
+      await node.stop();
+      await cluster.clock.advance(SOON_MS);
+      expect(leaders()).toEqual(['3']);
+    });
+
+    test('names the other voter if its missing entries are in flight', async () => {
+      const { node } = await lagging(1);
+      await node.stop();
+      await cluster.clock.advance(SOON_MS);
+      expect(leaders()).toEqual(['2']);
+    });
+
+    test('names the other voter if a probe with its missing entries is in flight', async () => {
+      const { node } = await lagging(0);
+      const unblock = cluster.network.block(({ to }) => to === '2');
+      watch(node.propose('a'));
+      await cluster.clock.advance(2 * ROUND_TRIP_MS);
+      unblock();
+      sent = [];
+      const isProbe = (one: Message): boolean => one.type === 'appendEntries' && one.entries.length > 0;
+      await cluster.clock.until(() => sent.some(isProbe), 'the leader resends the entry');
+      await node.stop();
+      await cluster.clock.advance(SOON_MS);
+      expect(leaders()).toEqual(['2']);
+    });
+
+    test('names a lagging voter that a majority would vote for', async () => {
+      const { node } = await lagging(0, ['1', '2', '3', '4', '5']);
+      const unblock = cluster.network.block(({ to }) => to === '4' || to === '5');
+      for (let count = 0; count < 5; count++) watch(node.propose('a'.repeat(1000)));
+      await cluster.clock.advance(1);
+      unblock();
+      await node.stop();
+      await cluster.clock.advance(SOON_MS);
+      expect(leaders()).toEqual(['2']);
+    });
+
+    test('names that voter after its own removal', async () => {
+      const { node } = await lagging(0, ['1', '2', '3', '4']);
+      for (let count = 0; count < 100; count++) watch(node.propose('a'.repeat(1000)));
+      await cluster.clock.advance(1);
+      watch(node.changeMembership({ remove: ['1'] }));
+      await cluster.clock.advance(SOON_MS);
+      expect(leaders()).toEqual(['3']);
+    });
+
+    test('hands its jobs to that voter within an election timeout', async () => {
+      const { node } = await lagging(100);
+      node.whileLeader((signal) => new Promise((resolve) => signal.addEventListener('abort', () => resolve())));
+      await cluster.clock.advance(10);
+      watch(node.stop());
+      await cluster.clock.advance(1.5 * SOON_MS);
+      expect(leaders()).toEqual(['3']);
+    });
+
+    test.each([
+      ['that voter if the other one is far behind', 100, '3'],
+      ['the other voter if it catches up soon', 5, '2'],
+    ])('transfers leadership to %s', async (_name, behind, expected) => {
+      const { node } = await lagging(behind);
+      const transfer = watch(node.transferLeadership());
+      await cluster.clock.advance(1.5 * SOON_MS);
+      expect([leaders(), transfer.error]).toEqual([[expected], undefined]);
+    });
+
+    test('still transfers leadership to the lagging voter if the other one cannot campaign', async () => {
+      const { node } = await lagging(25);
+      ignoreTimeoutNow('3');
+      const transfer = watch(node.transferLeadership());
+      await cluster.clock.advance(350);
+      expect([leaders(), transfer.error]).toEqual([['2'], undefined]);
+    });
+
+    test('never replaces a target that the caller has named', async () => {
+      const { node } = await lagging(100);
+      watch(node.transferLeadership('2'));
+      await cluster.clock.advance(500);
+      expect(leaders()).toEqual(['1']);
+    });
+  });
+
   test('names no rival to the target of a transfer', async () => {
     const leader = await elect();
     cluster.network.block(({ type }) => type === 'timeoutNow');
