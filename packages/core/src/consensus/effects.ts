@@ -36,6 +36,8 @@ export interface Effects {
   readonly reverted?: readonly RevertedMember[] | undefined;
   /** This leader has begun to hand over because its disk is slow. */
   readonly outpaced?: Outpaced | undefined;
+  /** The heartbeat interval of this leader is too long for a follower. May be reported repeatedly. */
+  readonly slowHeartbeat?: SlowHeartbeat | undefined;
   /** `Raft.isReplicationStalled` has become true. */
   readonly replicationStall?: ReplicationStall | undefined;
   /** The index of a committed configuration that has removed this node; reported once. */
@@ -82,6 +84,15 @@ export interface Outpaced {
   /** How long a recent write took on this node, and how long the followers took to commit it. */
   readonly writeMs: number;
   readonly commitMs: number;
+}
+
+export interface SlowHeartbeat {
+  readonly id: NodeId;
+  readonly configuredMs: number;
+  /** The timeout that the follower states. If it states none, how long it waited before it started an election. */
+  readonly timeoutMs: number;
+  /** The interval that the leader uses instead. Undefined if the follower states no timeout. */
+  readonly intervalMs: number | undefined;
 }
 
 export interface ReplicationStall {

@@ -68,6 +68,7 @@ export function flush(state: RaftState): Effects {
     wiped: rare.wiped ?? none,
     reverted: rare.reverted,
     outpaced: rare.outpaced,
+    slowHeartbeat: rare.slowHeartbeat,
     replicationStall: rare.replicationStall,
     removed: rare.removed,
     missingVotes: rare.missingVotes,

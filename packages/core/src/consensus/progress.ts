@@ -57,6 +57,8 @@ export class Progress {
   leaseDurationMs = 0;
   /** The promise in its latest response, which is at most its election timeout. 0 if unknown. */
   statedTimeoutMs = 0;
+  /** The promise that it stated before it last reconnected or campaigned (`extensions/mixed-heartbeats.ts`). */
+  earlierTimeoutMs = 0;
 
   // Snapshots.
   /** Entries after this one are retained until the follower has caught up, within the limits in `compaction.ts`. */

@@ -4,6 +4,7 @@ import { isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { recordInitialVersions } from './extensions/command-version.js';
 import { receivePropose } from './extensions/forwarding.js';
 import { detectCluster, receiveWhileFounding } from './extensions/founding.js';
+import { detectShortTimeout } from './extensions/mixed-heartbeats.js';
 import { memberReturned } from './extensions/quiescence.js';
 import { recordVerification } from './extensions/unverified-stores.js';
 import { isEarlyPoll, isLateProbeResponse, receiveEarlyPoll, wakeForMessage } from './extensions/wake-up.js';
@@ -68,6 +69,7 @@ function screenMessage(state: RaftState, message: Message): 'done' | 'continue' 
     recordVerification(state, message);
     state.absentFounders.delete(message.from);
   }
+  if (message.type === 'requestVote') detectShortTimeout(state, message);
   if (message.type === 'requestVote' || message.type === 'requestVoteResponse') recordInitialVersions(state, message);
   return state.founding !== undefined && receiveWhileFounding(state, state.founding, message) ? 'done' : 'continue';
 }

@@ -6,6 +6,7 @@ import type {
   Outpaced,
   ReplicationStall,
   RevertedMember,
+  SlowHeartbeat,
   Stranger,
 } from '../consensus/effects.js';
 import type { Raft } from '../consensus/raft.js';
@@ -41,6 +42,8 @@ export class Incidents {
   hasKnownLeader = false;
   #isMissingResultCodec = false;
   #isApplyStalled = false;
+  /** The heartbeat interval that was last logged as too long, and whether the leader overrode it. */
+  #slowHeartbeat = '';
   #isReplicationStalled = false;
 
   /** `isManaged` returns whether membership is automatic. */
@@ -67,6 +70,7 @@ export class Incidents {
     this.#reportDiskSpeed(raft);
     this.#reportReplication(effects.replicationStall, raft);
     if (effects.outpaced !== undefined) this.#reportOutpaced(effects.outpaced);
+    if (effects.slowHeartbeat !== undefined) this.#reportSlowHeartbeat(effects.slowHeartbeat);
     effects.reverted?.forEach((member) => this.#reportReverted(member));
     if (founding !== undefined) {
       this.noLeaderReason = founding;
@@ -140,6 +144,18 @@ export class Incidents {
       `transferring leadership to node ${target} because this node's disk is slow: a synced write takes ${Math.round(writeMs)} ms, but the followers commit it in ${Math.round(commitMs)} ms`,
       { event: 'leader_disk_slow' },
     );
+  }
+
+  #reportSlowHeartbeat({ id, configuredMs, timeoutMs, intervalMs }: SlowHeartbeat): void {
+    const key = `${configuredMs} ${intervalMs !== undefined}`;
+    if (key === this.#slowHeartbeat) return;
+    this.#slowHeartbeat = key;
+    const problem =
+      intervalMs === undefined
+        ? `node ${id} started an election ${Math.round(timeoutMs)} ms after it acknowledged a heartbeat, so its election timeout may be too short for this leader's heartbeat interval of ${configuredMs} ms`
+        : `sending heartbeats every ${intervalMs} ms instead of ${configuredMs} ms, because node ${id} reports an election timeout of ${timeoutMs} ms`;
+    const advice = `lower the heartbeat interval, or restart every member with an election timeout of at least ${2 * configuredMs} ms`;
+    this.#logger('warn', `${problem}; ${advice}`, { event: 'heartbeat_too_slow' });
   }
 
   #reportReverted({ id, acknowledgedIndex, keptIndex }: RevertedMember): void {

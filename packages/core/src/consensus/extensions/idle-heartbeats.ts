@@ -1,5 +1,6 @@
 import type { NodeId } from '../../types.js';
 import type { Leader, RaftState } from '../state.js';
+import { busyIntervalMs, HEARTBEATS_PER_TIMEOUT, limitHeartbeatInterval } from './mixed-heartbeats.js';
 
 // With long election timeouts, an idle leader needs fewer heartbeats. Members may have different settings, so the leader
 // goes by the timeout that each one states in its responses (`lease.ts`). A member that has stated none, because it has
@@ -9,25 +10,26 @@ import type { Leader, RaftState } from '../state.js';
 // A restarted member can serve no call until a heartbeat names the leader. The leader learns of the restart from the new
 // connection, or from the member's pre-vote request if the connection is shared with other groups and has stayed open.
 
-const HEARTBEATS_PER_TIMEOUT = 5;
-
-/** The time until the next heartbeat round. Never less than `heartbeatIntervalMs`. */
-export function heartbeatDelayMs({ leader, log, options }: Leader): number {
-  const { electionTimeoutMs, heartbeatIntervalMs, slowsIdleHeartbeats } = options;
-  if (slowsIdleHeartbeats !== true || leader.readBatch !== undefined) return heartbeatIntervalMs;
+/** The time until the next heartbeat round. Never less than `busyIntervalMs`. */
+export function heartbeatDelayMs(state: Leader): number {
+  const { leader, log, options } = state;
+  const { electionTimeoutMs, slowsIdleHeartbeats } = options;
+  const intervalMs = busyIntervalMs(state);
+  if (slowsIdleHeartbeats !== true || leader.readBatch !== undefined) return intervalMs;
   let timeoutMs = electionTimeoutMs.min;
   for (const { matchIndex, statedTimeoutMs } of leader.progress.values()) {
     // Heartbeats also detect lost entries, so they stay frequent while any are unacknowledged.
-    if (matchIndex < log.lastIndex) return heartbeatIntervalMs;
+    if (matchIndex < log.lastIndex) return intervalMs;
     timeoutMs = Math.min(timeoutMs, statedTimeoutMs);
   }
-  return Math.max(heartbeatIntervalMs, timeoutMs / HEARTBEATS_PER_TIMEOUT);
+  return Math.max(intervalMs, timeoutMs / HEARTBEATS_PER_TIMEOUT);
 }
 
 /** Brings a distant heartbeat forward once there is work to do, or a member with a shorter timeout. */
 export function reviseHeartbeat(state: Leader): void {
-  const { leader, now, options } = state;
-  if (leader.heartbeatAt > now + options.heartbeatIntervalMs)
+  const { leader, now } = state;
+  limitHeartbeatInterval(state);
+  if (leader.heartbeatAt > now + busyIntervalMs(state))
     leader.heartbeatAt = Math.min(leader.heartbeatAt, now + heartbeatDelayMs(state));
 }
 
@@ -35,6 +37,7 @@ export function reviseHeartbeat(state: Leader): void {
 export function forgetStatedTimeout(state: RaftState, peer: NodeId): boolean {
   const progress = state.leader?.progress.get(peer);
   if (progress === undefined) return false;
+  if (progress.statedTimeoutMs > 0) progress.earlierTimeoutMs = progress.statedTimeoutMs;
   progress.statedTimeoutMs = 0;
   return allowsSlowHeartbeats(state);
 }

@@ -64,7 +64,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   // Elections (paper, section 5.2).
 
   /**
-   * Milliseconds between the heartbeats that a leader sends to an idle follower.
+   * Milliseconds between the heartbeats that a leader sends to an idle follower. If a follower reports an election
+   * timeout of less than two intervals, the leader uses a fifth of that timeout instead, and logs `heartbeat_too_slow`.
    * @defaultValue 100: five fit in the minimum election timeout, so one lost heartbeat does not trigger an election.
    * If every member has a longer timeout, an idle leader uses a fifth of the shortest one.
    */
