@@ -67,6 +67,11 @@ export function encodeEnvelope(groupId: GroupId, messages: readonly Message[]): 
   return encodeEnvelopeParts(allocate, groupId, messages)[0]!;
 }
 
+/** Returns the size of an envelope with only this message, without encoding it. Throws like {@link encodeEnvelope}. */
+export function envelopeBytes(groupId: GroupId, message: Message): number {
+  return varintFieldBytes(PROTOCOL_VERSION) + stringFieldBytes(groupId) + bytesFieldBytes(plan(message).bytes);
+}
+
 /**
  * Like {@link encodeEnvelope}, but writes into a buffer from `allocator`, and returns parts that form the envelope when
  * concatenated. Large runs of entries come from `shared` as separate parts. Without it, there is exactly one part.

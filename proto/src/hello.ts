@@ -47,6 +47,8 @@ export type HelloReply = {
   readonly identities?: readonly GroupIdentity[] | undefined;
   /** The peer may open a second connection for large messages. Default false. */
   readonly takesBulk?: boolean;
+  /** The largest envelope that the responding node accepts from a peer. Absent if its version does not report it. */
+  readonly maxEnvelopeBytes?: number;
   /** The sender's address in the responding node's configuration of the first group that both have. */
   readonly recorded?: { readonly address: string; readonly configurationIndex: number };
   /** Random for each running transport. Sent in reply to a probe with the responding node's own id. */
@@ -101,11 +103,9 @@ export function encodeHelloReply(reply: HelloReply): Uint8Array {
 
 /** Throws {@link DecodeError}. */
 export function decodeHelloReply(bytes: Uint8Array): HelloReply {
-  const { accepted, clusterId, nodeId, reason, identities, takesBulk, proof, recorded, transportId } = decodeMessage(
-    raftV1.HelloReply,
-    bytes,
-    'hello reply',
-  );
+  const decoded = decodeMessage(raftV1.HelloReply, bytes, 'hello reply');
+  const { accepted, clusterId, nodeId, reason, identities, takesBulk, proof, recorded, transportId } = decoded;
+  const { maxEnvelopeBytes } = decoded;
   return {
     accepted,
     clusterId,
@@ -113,6 +113,7 @@ export function decodeHelloReply(bytes: Uint8Array): HelloReply {
     reason,
     ...identitiesFrom(identities),
     ...(takesBulk ? { takesBulk } : {}),
+    ...(maxEnvelopeBytes === 0 ? {} : { maxEnvelopeBytes }),
     ...(recorded?.address
       ? { recorded: { address: recorded.address, configurationIndex: recorded.configurationIndex ?? 0 } }
       : {}),

@@ -31,7 +31,14 @@ const hello = fc.record(
 );
 
 const reply = fc.record(
-  { accepted: fc.boolean(), clusterId: text, nodeId: text, reason: text, identities },
+  {
+    accepted: fc.boolean(),
+    clusterId: text,
+    nodeId: text,
+    reason: text,
+    identities,
+    maxEnvelopeBytes: fc.integer({ min: 1, max: 0xffff_ffff }),
+  },
   { requiredKeys: ['accepted', 'clusterId', 'nodeId', 'reason'] },
 );
 

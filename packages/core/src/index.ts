@@ -176,6 +176,7 @@ export type {
   MemberIdentity,
   Receiver,
   RequestOptions,
+  SendLimits,
   Transport,
 } from './transport.js';
 export { EntryType } from './types.js';

@@ -40,8 +40,8 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     if (dialer.tls?.requiresCertificate === false) checkTokenAuth(options);
     const dialPeer = inLanes((address, hello, events) =>
       dial(dialer, address, hello, {
-        opened: (link, { takesBulk = false, recorded }) => {
-          events.opened((source) => link.envelopeWriter(source), takesBulk);
+        opened: (link, { takesBulk = false, maxEnvelopeBytes, recorded }) => {
+          events.opened((source) => link.envelopeWriter(source), takesBulk, maxEnvelopeBytes);
           if (hello.bulk !== true) this.#copyCheck.request(recorded?.address);
         },
         closed: (end) => events.closed(end),

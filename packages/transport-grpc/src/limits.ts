@@ -7,7 +7,7 @@ import type { Limits } from '@raft/net/internal';
 export interface GrpcLimits extends ConnectionLimits {
   /**
    * Maximum size of a gRPC message: a peer envelope, a batch of requests or responses, or a unary request or response.
-   * Default 64 MiB.
+   * This node and its peers fit their batches to it, and reject a command that cannot reach a quorum. Default 64 MiB.
    */
   readonly maxMessageBytes?: number;
   /**

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, TransportError } from '@raft/core';
+import { InvalidArgumentError, messageBytes, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, NodeId, Receiver, Transport } from '@raft/core';
 import { guard, guardLogger, logFailure } from '@raft/core/internal';
 import { createConnector } from './channel.js';
@@ -67,6 +67,15 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
   }
 
   return {
+    sendLimits: {
+      maxQueuedBytes: hub.maxQueuedBytes,
+      maxMessageBytes: () => hub.maxQueuedBytes,
+      validateSize(_group, message) {
+        const bytes = messageBytes(message);
+        if (bytes <= hub.maxQueuedBytes) return undefined;
+        return `a message of ${bytes} bytes is too large; raise maxQueuedBytes (${hub.maxQueuedBytes})`;
+      },
+    },
     async start() {
       if (state !== 'new')
         throw new TransportError(

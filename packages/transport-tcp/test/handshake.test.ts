@@ -37,8 +37,8 @@ describe('a node accepts', () => {
     await until(() => remote.frames.length === 1, 'a reply');
     expect(remote.frames[0]?.kind).toBe(FrameKind.helloReply);
     const reply = decodeHelloReply(remote.frames[0]!.payload);
-    const takesBulk = hello.kind === 'client' ? {} : { takesBulk: true };
-    expect(reply).toEqual({ accepted: true, clusterId: 'test', nodeId: '1', reason: '', ...takesBulk });
+    const forPeers = hello.kind === 'client' ? {} : { takesBulk: true, maxEnvelopeBytes: 64 * 2 ** 20 };
+    expect(reply).toEqual({ accepted: true, clusterId: 'test', nodeId: '1', reason: '', ...forPeers });
     expect(log.lines).toEqual([]);
     remote.socket.destroy();
   });

@@ -1276,6 +1276,9 @@ export namespace raft {
             /** ProposeResponse refusal. */
             refusal: number;
 
+            /** ProposeResponse tooLarge. */
+            tooLarge: string;
+
             /**
              * Encodes the specified ProposeResponse message. Does not implicitly {@link raft.v1.ProposeResponse.verify|verify} messages.
              * @param message ProposeResponse message or plain object to encode
@@ -1314,6 +1317,9 @@ export namespace raft {
 
                 /** ProposeResponse refusal */
                 refusal?: (number|null);
+
+                /** ProposeResponse tooLarge */
+                tooLarge?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1661,6 +1667,9 @@ export namespace raft {
             /** HelloReply transportId. */
             transportId: string;
 
+            /** HelloReply maxEnvelopeBytes. */
+            maxEnvelopeBytes: number;
+
             /** HelloReply takesBulk. */
             takesBulk: boolean;
 
@@ -1714,6 +1723,9 @@ export namespace raft {
 
                 /** HelloReply transportId */
                 transportId?: (string|null);
+
+                /** HelloReply maxEnvelopeBytes */
+                maxEnvelopeBytes?: (number|null);
 
                 /** HelloReply takesBulk */
                 takesBulk?: (boolean|null);

@@ -1753,6 +1753,7 @@ export const raft = $root.raft = (() => {
             ProposeResponse.prototype.accepted = 0;
             ProposeResponse.prototype.count = 0;
             ProposeResponse.prototype.refusal = 0;
+            ProposeResponse.prototype.tooLarge = "";
 
             ProposeResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1768,6 +1769,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(32).uint64(message.count);
                 if (message.refusal != null && $hasOwn.call(message, "refusal") && message.refusal !== 0)
                     writer.uint32(40).uint32(message.refusal);
+                if (message.tooLarge != null && $hasOwn.call(message, "tooLarge") && message.tooLarge !== "")
+                    writer.uint32(50).string($wellFormed(message.tooLarge));
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1837,6 +1840,15 @@ export const raft = $root.raft = (() => {
                                 message.refusal = value;
                             else
                                 delete message.refusal;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tooLarge = value;
+                            else
+                                delete message.tooLarge;
                             continue;
                         }
                     }
@@ -2265,6 +2277,7 @@ export const raft = $root.raft = (() => {
             HelloReply.prototype.proof = $util.newBuffer([]);
             HelloReply.prototype.recorded = null;
             HelloReply.prototype.transportId = "";
+            HelloReply.prototype.maxEnvelopeBytes = 0;
             HelloReply.prototype.takesBulk = false;
 
             HelloReply.encode = function (message, writer, _depth) {
@@ -2290,6 +2303,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.RecordedAddress.encode(message.recorded, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.transportId != null && $hasOwn.call(message, "transportId") && message.transportId !== "")
                     writer.uint32(74).string($wellFormed(message.transportId));
+                if (message.maxEnvelopeBytes != null && $hasOwn.call(message, "maxEnvelopeBytes") && message.maxEnvelopeBytes !== 0)
+                    writer.uint32(80).uint32(message.maxEnvelopeBytes);
                 if (message.takesBulk != null && $hasOwn.call(message, "takesBulk") && message.takesBulk !== false)
                     writer.uint32(120).bool(message.takesBulk);
                 if (message.$unknowns != null)
@@ -2393,6 +2408,15 @@ export const raft = $root.raft = (() => {
                                 message.transportId = value;
                             else
                                 delete message.transportId;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.maxEnvelopeBytes = value;
+                            else
+                                delete message.maxEnvelopeBytes;
                             continue;
                         }
                     case 15: {

@@ -128,7 +128,10 @@ export function caughtUp(state: RaftState, progress: Progress): void {
   const { log } = state;
   const { matchIndex } = progress;
   if (progress.keepsAfter !== undefined) progress.keepsAfter = Math.max(progress.keepsAfter, matchIndex);
-  if (progress.state === 'snapshot' && matchIndex >= firstSendableIndex(state, progress) - 1) {
+  if (
+    progress.state === 'snapshot' &&
+    matchIndex >= Math.max(firstSendableIndex(state, progress) - 1, progress.skippedIndex)
+  ) {
     progress.isStreaming = false;
     progress.probe(matchIndex + 1);
   }

@@ -75,6 +75,8 @@ export class Progress {
   snapshotsRefused = 0;
   /** The leader could not take a snapshot, so the follower gets its first entries despite `avoidsReplay`. */
   mayReplay = false;
+  /** The follower's snapshot must cover this entry, which is too large to send (`extensions/large-entries.ts`). */
+  skippedIndex: LogIndex = 0;
   /** @deprecated Has no effect. */
   pausedUntil: number = Number.NEGATIVE_INFINITY;
 

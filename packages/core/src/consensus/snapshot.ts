@@ -181,6 +181,9 @@ export function snapshotFailed(state: RaftState, peer: NodeId, why: SnapshotFail
     progress.mayReplay = true;
     progress.probe(progress.matchIndex + 1);
   }
+  // Try the entry again, because its limit may have been raised.
+  if (progress.skippedIndex > progress.matchIndex) progress.probe(progress.matchIndex + 1);
+  progress.skippedIndex = 0;
   const doublings = why !== 'silent' ? Math.min(progress.snapshotsRefused++, MAX_DOUBLINGS) : 0;
   progress.snapshotAgainAt = state.now + state.options.electionTimeoutMs.max * 2 ** doublings;
   compact(state);

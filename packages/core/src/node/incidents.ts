@@ -129,7 +129,7 @@ export class Incidents {
     if (stall !== undefined) {
       this.#logger(
         'error',
-        `this leader has committed nothing for ${Math.round(stall.waitedMs)} ms, because these voters do not acknowledge its entries: ${stall.voters.join(', ')}; check their disks, and whether the network drops large packets (MTU); if this node's link is at fault, stop this node so that another can lead`,
+        `this leader has committed nothing for ${Math.round(stall.waitedMs)} ms, because these voters do not acknowledge its entries: ${stall.voters.join(', ')}; check their disks, this log for message_too_large, and whether the network drops large packets (MTU); if this node's link is at fault, stop this node so that another can lead`,
         { event: 'replication_stalled' },
       );
     } else if (this.#isReplicationStalled && !isReplicationStalled && role === 'leader') {

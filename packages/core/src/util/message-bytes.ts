@@ -1,7 +1,7 @@
 import type { Message } from '../messages.js';
 
 /** Approximate overhead in bytes of a message, entry or command, used for limits. */
-const headerBytes = 64;
+export const headerBytes = 64;
 
 /**
  * Shared by the Raft packages, and not meant for applications.

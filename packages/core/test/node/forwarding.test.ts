@@ -6,6 +6,7 @@ import type { Message } from '../../src/index.js';
 import { Forwarding } from '../../src/node/commands/forwarding.js';
 import { ProposalQueue } from '../../src/node/commands/proposal-queue.js';
 import { Proposal } from '../../src/node/commands/proposal.js';
+import { SizeLimits } from '../../src/node/commands/size-limits.js';
 import { SessionOrder } from '../../src/node/sessions/order.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
@@ -369,8 +370,9 @@ test("malformed forwarded commands never enter the leader's log", async () => {
 test('a forwarded batch is released when all of its callers give up, even if the response is lost', () => {
   let id = 0;
   const raft = { term: 2, leaderId: '1', forward: () => ++id } as unknown as Raft;
+  const sizes = new SizeLimits(undefined, 'default', '2');
   const forwarding = new Forwarding(
-    { maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100, minResponseTimeoutMs: 500 },
+    { maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100, minResponseTimeoutMs: 500, sizes },
     new SessionOrder(),
   );
   const payload = { type: EntryType.command, data: [new Uint8Array(40)] };

@@ -4,6 +4,7 @@ import type { Raft } from '../../src/consensus/raft.js';
 import { EntryType } from '../../src/index.js';
 import type { ForwardedCommand, ProposeResponse } from '../../src/index.js';
 import { Proposals } from '../../src/node/commands/proposals.js';
+import { SizeLimits } from '../../src/node/commands/size-limits.js';
 import { PendingCalls } from '../../src/node/calls/pending-calls.js';
 import { watch } from './support/outcome.js';
 import type { Outcome } from './support/outcome.js';
@@ -21,6 +22,8 @@ function proposed(count: number) {
     commandNames: undefined,
     isDiskFull: () => false,
     awaitsSnapshot: () => false,
+    isConnectingToLeader: () => false,
+    sizes: new SizeLimits(undefined, 'default', '1'),
     noLeader: () => undefined,
     notLeader() {
       throw new Error('unexpected NotLeaderError: forwarding is enabled');

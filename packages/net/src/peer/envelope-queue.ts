@@ -6,6 +6,7 @@ import { allocate, allocatePooled } from '@raft/proto/wire';
 import type { PeerLimits } from '../limits.js';
 import { MessageQueue } from './message-queue.js';
 import type { Batch } from './message-queue.js';
+import { validateEnvelopeSize, validateQueuedSize } from './send-limits.js';
 import type { ThrottledLog } from '../log/throttled-log.js';
 
 /** Counters for one peer, starting from its first message or membership. */
@@ -27,8 +28,10 @@ export interface PeerStats extends PeerCounters {
   readonly queuedBytes: number;
 }
 
-/** Urgent messages may exceed the queue limit by this fraction. */
+/** Small messages may exceed the queue limit by this fraction. */
 const urgentShare = 0.25;
+/** This many waiting bytes do not count, so that a few responses do not keep out a message that needs the whole queue. */
+const negligibleBytes = 1024;
 
 /** The writers of all followers run in ticks that were queued together, so the next tick comes after the last of them. */
 const sharedEntries = new SharedEntries((task) => realTime.nextTick(task));
@@ -64,6 +67,8 @@ export interface EnvelopeSource {
 export class EnvelopeQueue {
   /** Whether the peer has two connections. With a single connection, messages stay in order. */
   inLanes = false;
+  /** The largest envelope that the peer accepts, according to its last handshake. */
+  acceptedBytes: number = Number.POSITIVE_INFINITY;
   readonly all: EnvelopeSource;
   /** Small messages, such as heartbeats and votes, which must not wait behind entries and snapshots. */
   readonly urgent: EnvelopeSource;
@@ -104,10 +109,12 @@ export class EnvelopeQueue {
     const bytes = messageBytes(message);
     const waiting = this.bytes + unsentBytes;
     const isUrgent = this.inLanes && !isBulk(message);
-    // Give urgent messages extra capacity, so that large messages cannot crowd them out.
-    const limit = isUrgent ? maxQueuedBytes * (1 + urgentShare) : maxQueuedBytes;
-    if (waiting + bytes > limit) {
-      this.#drop(1, `the send queue is full (${waiting} bytes queued, limit ${limit})`);
+    // Give small messages extra capacity, so that large messages cannot crowd them out.
+    const limit = isBulk(message) ? maxQueuedBytes : maxQueuedBytes * (1 + urgentShare);
+    if ((waiting > negligibleBytes ? waiting : 0) + bytes > limit) {
+      const tooLarge = validateQueuedSize(bytes, message, this.#context.limits);
+      if (tooLarge === undefined) this.#drop(1, `the send queue is full (${waiting} bytes queued, limit ${limit})`);
+      else this.#dropTooLarge(1, tooLarge);
       return false;
     }
     // Limit snapshot chunks, so that they cannot crowd out heartbeats.
@@ -142,11 +149,15 @@ export class EnvelopeQueue {
     this.#bulk.clear();
   }
 
+  get #maxBytes(): number {
+    return Math.min(this.#context.limits.maxEnvelopeBytes, this.acceptedBytes);
+  }
+
   /** A source that takes from `first`, and from `second` when that has nothing. */
   #source(first: MessageQueue, second?: MessageQueue): EnvelopeSource {
-    const take = (): Batch | undefined => first.take() ?? second?.take();
+    const take = (): Batch | undefined => first.take(this.#maxBytes) ?? second?.take(this.#maxBytes);
     const takeChunk = (): Batch | undefined => first.takeChunk() ?? second?.takeChunk();
-    const next = (): Batch | undefined => first.next() ?? second?.next();
+    const next = (): Batch | undefined => first.next(this.#maxBytes) ?? second?.next(this.#maxBytes);
     return {
       get bytes() {
         return first.bytes + (second?.bytes ?? 0);
@@ -174,13 +185,14 @@ export class EnvelopeQueue {
       const parts = encodeEnvelopeParts(copiesEnvelopes ? allocatePooled : allocate, group, messages, shared);
       let bytes = 0;
       for (const part of parts) bytes += part.length;
-      if (bytes <= limits.maxEnvelopeBytes) {
+      const tooLarge = validateEnvelopeSize(bytes, messages[0]!, limits, this.acceptedBytes);
+      if (tooLarge === undefined) {
         this.counters.sentMessages += messages.length;
         this.counters.sentBytes += bytes;
         this.counters.sentEnvelopes += 1;
         return parts;
       }
-      this.#drop(messages.length, `an envelope of ${bytes} bytes is too large; raise ${limits.maxEnvelopeName}`);
+      this.#dropTooLarge(messages.length, tooLarge);
     } catch (error) {
       // The message contains a number above 2^53 - 1 or nonconsecutive entries, so no receiver could decode it.
       logger('error', `cannot encode a message to peer ${this.#peer}: ${String(error)}`, {
@@ -190,6 +202,12 @@ export class EnvelopeQueue {
       this.#drop(messages.length, 'they cannot be encoded');
     }
     return undefined;
+  }
+
+  #dropTooLarge(messages: number, why: string): void {
+    this.counters.droppedMessages += messages;
+    const line = `dropped messages to peer ${this.#peer}: ${why}`;
+    this.#context.log(`too large for ${this.#peer}`, 'seldom', 'warn', line, { event: 'message_too_large' });
   }
 
   #drop(messages: number, why: string): void {

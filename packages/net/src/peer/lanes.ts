@@ -7,8 +7,8 @@ import type { LinkEnd, PeerDial, PeerLink, PeerWriter } from './peer.js';
 export type LaneDial = (address: Address, hello: Hello, events: LaneEvents) => PeerLink;
 
 export interface LaneEvents {
-  /** The peer accepted the handshake; `takesBulk` if it accepts a second connection. */
-  opened(write: (source: EnvelopeSource) => PeerWriter, takesBulk: boolean): void;
+  /** The peer accepted the handshake; `takesBulk` if it accepts a second connection. See `HelloReply`. */
+  opened(write: (source: EnvelopeSource) => PeerWriter, takesBulk: boolean, maxEnvelopeBytes?: number): void;
   /** Called once, even if the connection never opened. */
   closed(end: LinkEnd): void;
 }
@@ -27,7 +27,7 @@ export function inLanes(dial: LaneDial): PeerDial {
     const lane = (laneHello: Hello, opened: LaneEvents['opened']): void => {
       open += 1;
       const link = dial(address, laneHello, {
-        opened: (write, takesBulk) => void (firstEnd === undefined && opened(write, takesBulk)),
+        opened: (...accepted) => void (firstEnd === undefined && opened(...accepted)),
         closed(end) {
           open -= 1;
           const isFirst = firstEnd === undefined;
@@ -48,7 +48,8 @@ export function inLanes(dial: LaneDial): PeerDial {
       wasOpen = true;
       events.opened(writer);
     };
-    lane(hello, (writeFirst, takesBulk) => {
+    lane(hello, (writeFirst, takesBulk, maxEnvelopeBytes = Number.POSITIVE_INFINITY) => {
+      queue.acceptedBytes = maxEnvelopeBytes;
       if (!takesBulk) return opened(writeFirst(queue.all));
       lane({ ...hello, bulk: true }, (writeBulk) => {
         queue.inLanes = true;

@@ -1,5 +1,6 @@
 import { messageBytes } from '@raft/core';
 import type { GroupId, Message } from '@raft/core';
+import { envelopeBytes } from '@raft/proto/internal';
 import { targetEnvelopeBytes } from '../limits.js';
 
 export interface Batch {
@@ -15,6 +16,9 @@ interface Waiting {
   /** Approximate bytes of the messages from `from` on. */
   bytes: number;
 }
+
+/** `messageBytes` ignores the length of IDs, so a small message can be several times as large as its estimate. */
+const maxUnderestimate = 16;
 
 /**
  * Messages to one peer that are waiting for the end of the event-loop iteration, an earlier write or a connection.
@@ -77,21 +81,25 @@ export class MessageQueue {
   }
 
   /**
-   * Takes one group's messages in order, up to the target envelope size. Returns undefined if nothing other than
-   * snapshot chunks is queued.
+   * Takes one group's messages in order, up to the target envelope size. Their envelope exceeds `maxBytes` only if it
+   * holds a single message. Returns undefined if nothing other than snapshot chunks is queued.
    */
-  take(): Batch | undefined {
+  take(maxBytes: number = Number.POSITIVE_INFINITY): Batch | undefined {
     if (this.#groups.size === 0) return undefined;
     const waiting = this.#groups.values().next().value!;
     const { group, messages, from } = waiting;
     this.#groups.delete(group);
-    if (waiting.bytes <= targetEnvelopeBytes) {
+    if (waiting.bytes <= Math.min(targetEnvelopeBytes, maxBytes / maxUnderestimate)) {
       this.#removed(waiting.bytes, messages.length - from);
       return { group, messages: from === 0 ? messages : messages.slice(from) };
     }
     let bytes = 0;
     let to = from;
-    while (to < messages.length && bytes < targetEnvelopeBytes) bytes += messageBytes(messages[to++]!);
+    for (let encoded = 0; to < messages.length && bytes < targetEnvelopeBytes; to++) {
+      encoded += encodedBytes(group, messages[to]!);
+      if (encoded > maxBytes && to > from) break;
+      bytes += messageBytes(messages[to]!);
+    }
     this.#removed(bytes, to - from);
     waiting.from = to;
     waiting.bytes -= bytes;
@@ -111,9 +119,9 @@ export class MessageQueue {
    * Takes the next batch for a connection that sends one at a time. Groups are served round-robin between two snapshot
    * chunks, so a message waits for at most one chunk and chunks are not starved.
    */
-  next(): Batch | undefined {
+  next(maxBytes?: number): Batch | undefined {
     this.#batchesBeforeChunk ??= this.#groups.size;
-    const first = this.#batchesBeforeChunk > 0 || this.#chunks.length === 0 ? this.take() : undefined;
+    const first = this.#batchesBeforeChunk > 0 || this.#chunks.length === 0 ? this.take(maxBytes) : undefined;
     if (first !== undefined) {
       this.#batchesBeforeChunk -= 1;
       return first;
@@ -132,5 +140,14 @@ export class MessageQueue {
       this.chunkBytes -= messageBytes(message);
       this.#removed(messageBytes(message), 1);
     }
+  }
+}
+
+/** A message that cannot be encoded gets its own batch, whose encoding reports the error. */
+function encodedBytes(group: GroupId, message: Message): number {
+  try {
+    return envelopeBytes(group, message);
+  } catch {
+    return Number.POSITIVE_INFINITY;
   }
 }

@@ -11,7 +11,10 @@ import type { Pipe, PipeEvents, PipeListener, PipeNetwork } from './pipe.js';
 export interface PipeTransportOptions extends NetworkTransportOptions {
   /** Maximum bytes queued for one peer. Beyond this, new messages are dropped. Default 64 MiB. */
   readonly maxQueuedBytes?: number | undefined;
-  /** The largest message that the network carries; larger ones are dropped. Default 64 MiB. */
+  /**
+   * The largest message that the network carries. This node and its peers fit their batches to it, and reject a command
+   * that cannot reach a quorum. Default 64 MiB.
+   */
   readonly maxMessageBytes?: number | undefined;
 }
 

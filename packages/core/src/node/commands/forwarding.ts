@@ -2,17 +2,21 @@ import type { Raft } from '../../consensus/raft.js';
 import type { ForwardedCommand, Message, ProposeResponse } from '../../messages.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
+import { headerBytes } from '../../util/message-bytes.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import { validateSessionEntry } from '../sessions/entries.js';
 import type { SessionOrder } from '../sessions/order.js';
 import type { ProposalQueue } from './proposal-queue.js';
 import type { Proposal } from './proposal.js';
+import type { SizeLimits } from './size-limits.js';
 
 export interface ForwardingOptions {
   /** Maximum command bytes per message. A message always carries at least one command. */
   readonly maxMessageBytes: number;
   /** Maximum command bytes awaiting the leader's response. Further commands stay queued. */
   readonly maxInflightBytes: number;
+  /** The transport's limits, which also count the overhead of each command. */
+  readonly sizes: SizeLimits;
   /** Backoff after the leader rejects commands, in milliseconds. */
   readonly retryDelayMs: number;
   /** The shortest wait for the leader's response before a message is presumed lost, in milliseconds. */
@@ -49,6 +53,8 @@ class ForwardedMessage {
   /** The totals of the parts whose callers are still waiting. */
   count = 0;
   bytes = 0;
+  /** The size that the message may have in the transport's queue. */
+  queuedBytes = headerBytes;
   /** Whether the last proposal has more commands to send after the response. */
   isUnfinished = false;
   sentAt = 0;
@@ -127,8 +133,10 @@ export class Forwarding {
     const outOfOrder: Proposal[] = [];
     if (this.#heldUntil !== undefined && now >= this.#heldUntil) this.#heldUntil = undefined;
     if (!this.#backoff.maySend(raft, now)) return outOfOrder;
+    const { sizes } = this.#options;
+    const batchBytes = raft.leaderId === undefined ? Number.POSITIVE_INFINITY : sizes.batchBytes(raft.leaderId);
     while (queue.size > 0 && this.#heldUntil === undefined) {
-      const message = this.#fill(raft.term, queue.list());
+      const message = this.#fill(raft.term, queue.list(), batchBytes);
       if (message.outOfOrder.length > 0) queue.take(message.outOfOrder);
       for (const proposal of message.outOfOrder) outOfOrder.push(proposal);
       const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now);
@@ -149,10 +157,12 @@ export class Forwarding {
   }
 
   /** Builds the next message. It is empty if too many bytes are in flight. */
-  #fill(term: Term, proposals: readonly Proposal[]): ForwardedMessage {
-    const { maxMessageBytes, maxInflightBytes } = this.#options;
+  #fill(term: Term, proposals: readonly Proposal[], batchBytes: number): ForwardedMessage {
+    const { maxMessageBytes, maxInflightBytes, sizes } = this.#options;
     const message = new ForwardedMessage(term);
     const room = Math.min(maxMessageBytes, maxInflightBytes - this.#inflightBytes);
+    const queuedBytes = this.#queuedBytes;
+    const queueRoom = queuedBytes === 0 ? Number.POSITIVE_INFINITY : sizes.windowBytes - queuedBytes;
     for (const proposal of proposals) {
       const end = proposal.nextRun();
       const { data, next, ordered } = proposal;
@@ -168,6 +178,8 @@ export class Forwarding {
         const isFirst = message.count + count === 0;
         const mayExceed = isFirst && (this.#inflightBytes === 0 || this.#inflightBytes + length <= maxInflightBytes);
         if (message.bytes + bytes + length > room && !mayExceed) break;
+        const size = message.queuedBytes + bytes + length + (count + 1) * headerBytes;
+        if (size > queueRoom || (size > batchBytes && !isFirst)) break;
         bytes += length;
       }
       // Splitting a call costs a round trip, so prefer to start the next message with it.
@@ -176,10 +188,17 @@ export class Forwarding {
       if (ordered !== undefined) message.sessions.set(ordered.id, ordered.sequence + next + count);
       message.count += count;
       message.bytes += bytes;
+      message.queuedBytes += bytes + count * headerBytes;
       message.isUnfinished = proposal.hasPending(next + count, data.length);
       if (message.isUnfinished) break;
     }
     return message;
+  }
+
+  get #queuedBytes(): number {
+    let bytes = 0;
+    for (const { queuedBytes } of this.#messages.values()) bytes += queuedBytes;
+    return bytes;
   }
 
   #isInflight(session: LogIndex): boolean {
@@ -213,6 +232,7 @@ export class Forwarding {
       hasTimedOut ||= !isDisconnected;
       message.lostAt = Number.POSITIVE_INFINITY;
       message.sessions.clear();
+      if (isDisconnected) message.queuedBytes = 0;
       if (message.isUnfinished) this.#heldUntil = undefined;
       for (const part of message.parts) {
         if (part.isDropped) continue;

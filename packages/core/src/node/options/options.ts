@@ -124,12 +124,14 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly forward?: boolean | undefined;
   /**
-   * Maximum size of a command in bytes. Larger commands are rejected.
+   * Maximum size of a command in bytes. Larger commands are rejected, and so are those that exceed the transport's limits
+   * on the way to a quorum.
    * @defaultValue 4 MiB: every member holds the whole entry in memory, and a large entry delays later ones.
    */
   readonly maxEntryBytes?: number | undefined;
   /**
-   * Maximum bytes of entries per AppendEntries message. A larger entry is sent on its own.
+   * Maximum bytes of entries per AppendEntries message. A larger entry is sent on its own. The node uses less if a
+   * member's transport requires it.
    * @defaultValue 1 MiB: per-message overhead is negligible, and a lost message is quick to resend.
    */
   readonly maxMessageBytes?: number | undefined;
@@ -187,7 +189,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
    */
   readonly retainedBytes?: number | undefined;
   /**
-   * Maximum bytes of snapshot data per message. Up to 16 chunks are in flight, within `maxInflightBytes`.
+   * Maximum bytes of snapshot data per message. Up to 16 chunks are in flight, within `maxInflightBytes`. The node uses
+   * less if the transport requires it.
    * @defaultValue 256 KiB: a chunk delays other messages by 20 ms at 100 Mbit/s.
    */
   readonly snapshotChunkBytes?: number | undefined;

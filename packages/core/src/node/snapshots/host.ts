@@ -8,6 +8,7 @@ import type { Configuration, LogIndex, NodeId } from '../../types.js';
 import type { NodeEvents } from '../api.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import type { Applier } from '../commands/applier.js';
+import type { SizeLimits } from '../commands/size-limits.js';
 import type { Restorable } from './restore.js';
 import type { PolicyOptions } from './taking/policy.js';
 import type { SenderOptions } from './transfer/sender.js';
@@ -27,6 +28,7 @@ export interface SnapshotsHost extends Restorable {
   readonly logger: Logger;
   readonly storage: Storage;
   readonly raft: Raft;
+  readonly sizes: SizeLimits;
   readonly calls: PendingCalls;
   readonly applier: Pick<
     Applier<never, never>,

@@ -2,6 +2,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { type VirtualClock, virtualClock } from '../../../../../tests/support/virtual-clock.js';
 import type { InstallSnapshot, InstallSnapshotResponse, SnapshotMeta, SnapshotReader } from '../../../src/index.js';
 import type { Storage } from '../../../src/index.js';
+import { SizeLimits } from '../../../src/node/commands/size-limits.js';
 import { frameSnapshot } from '../../../src/node/snapshots/format/framing.js';
 import { SnapshotReceiver } from '../../../src/node/snapshots/transfer/receiver.js';
 import { SnapshotSender } from '../../../src/node/snapshots/transfer/sender.js';
@@ -77,6 +78,7 @@ export async function snapshotLink(
       clock,
       logger,
       broken,
+      sizes: new SizeLimits(undefined, 'default', '1'),
       openSnapshot: () => link.open(),
       ensure: ({ reason }) => {
         link.taken.push(reason === 'corruption');

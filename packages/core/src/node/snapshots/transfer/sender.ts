@@ -5,6 +5,7 @@ import type { Logger } from '../../../logger.js';
 import type { InstallSnapshotResponse } from '../../../messages.js';
 import type { SnapshotReader } from '../../../storage.js';
 import type { NodeId, SnapshotMeta, Term } from '../../../types.js';
+import type { SizeLimits } from '../../commands/size-limits.js';
 import { crc32 } from '../format/crc32.js';
 import { RateLimit } from './rate-limit.js';
 import { isCorrupt } from '../restore.js';
@@ -30,6 +31,7 @@ export interface SenderOptions {
 export interface SenderHost {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly sizes: SizeLimits;
   /** Opens a full snapshot. Resolves with `unavailable` if one had to be taken, and that failed. */
   openSnapshot(peer: NodeId): Promise<SnapshotReader | 'unavailable' | undefined>;
   /** See `SnapshotTaker.ensure`. */
@@ -224,7 +226,7 @@ export class SnapshotSender {
   }
 
   #stream(job: Job, reader: SnapshotReader): Promise<End> {
-    const { clock, send } = this.#host;
+    const { clock, send, sizes } = this.#host;
     const { chunkBytes, maxInflightBytes, silenceMs } = this.#options;
     job.meta = reader.meta;
     job.streamId = undefined;
@@ -232,8 +234,8 @@ export class SnapshotSender {
     job.stream = new SnapshotStream({
       clock,
       reader,
-      chunkBytes,
-      maxInflightBytes,
+      chunkBytes: Math.min(chunkBytes, sizes.batchBytes(job.peer)),
+      maxInflightBytes: Math.min(maxInflightBytes, sizes.snapshotWindowBytes),
       silenceMs,
       rateLimit: this.#rateLimit,
       send: (chunk) => {

@@ -1,0 +1,48 @@
+import type { ForwardedCommand, Message } from '../../messages.js';
+import type { LogIndex, NodeId } from '../../types.js';
+import { needsNoLease } from '../lease.js';
+import type { RaftState } from '../state.js';
+import { stamp } from './cluster-uuid.js';
+import { versionsFor } from './command-version.js';
+
+// An entry cannot be split, so one that exceeds a transport limit blocks all later entries. Only the host can measure a
+// message, in `node/commands/size-limits.ts`.
+
+/**
+ * Returns the message that would carry only this command to a member: an AppendEntries from the leader, or a Propose from
+ * a follower. `ahead` is the number of entries that the leader would append first.
+ */
+export function messageWith(state: RaftState, to: NodeId, { type, data }: ForwardedCommand, ahead: number): Message {
+  const { id: from, currentTerm: term } = state;
+  const stamped = (message: Message): Message => stamp(state, [message])[0]!;
+  if (!state.isLeader()) {
+    // The first request ID is random, and almost always as long as this one.
+    const id = state.forwarding.nextRequestId ?? 2 ** 39;
+    return stamped({ type: 'propose', from, to, term, id, commands: [{ type, data }] });
+  }
+  const prevLogIndex = state.log.lastIndex + ahead;
+  const progress = state.leader.progress.get(to);
+  return stamped({
+    type: 'appendEntries',
+    from,
+    to,
+    term,
+    prevLogIndex,
+    prevLogTerm: term,
+    leaderCommit: prevLogIndex,
+    round: state.leader.round + 1,
+    entries: [{ index: prevLogIndex + 1, term, type, data }],
+    quiesce: false,
+    needsNoLease: needsNoLease(state),
+    ...(progress && versionsFor(state, progress, false)),
+  });
+}
+
+/** Sends the follower a snapshot in place of a committed entry that is too large to reach it. */
+export function skipEntry(state: RaftState, peer: NodeId, index: LogIndex): void {
+  const progress = state.leader?.progress.get(peer);
+  if (progress === undefined || progress.state === 'snapshot') return;
+  if (index <= progress.matchIndex || index > state.log.commitIndex) return;
+  progress.skippedIndex = index;
+  progress.needSnapshot();
+}
