@@ -152,7 +152,9 @@ describe('a leader that stops', () => {
 
     test('hands its jobs to that voter within an election timeout', async () => {
       const { node } = await lagging(100);
-      node.whileLeader((signal) => new Promise((resolve) => signal.addEventListener('abort', () => resolve())));
+      node.whileLeader(
+        ({ signal }) => new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve())),
+      );
       await cluster.clock.advance(10);
       watch(node.stop());
       await cluster.clock.advance(1.5 * SOON_MS);
