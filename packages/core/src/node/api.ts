@@ -293,7 +293,7 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * Runs never overlap on one node. A job that returns keeps its signal, and starts again only after that signal has
    * aborted. If it throws, the error is logged, its signal aborts, and it restarts after a backoff.
    *
-   * Jobs rely on the lease, so replacing a crashed leader that has any takes a full election timeout.
+   * Jobs rely on the lease, so replacing a crashed leader that has any takes the minimum election timeout.
    *
    * Returns a function that stops the job for good and resolves once it has returned, so the job itself must not await
    * it. Throws {@link InvalidArgumentError} (also if `checkQuorum` is off) or {@link NodeStoppedError}.
