@@ -3,13 +3,14 @@ import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { AttachContext, CommandVersions } from '../../state-machine.js';
 import type { NodeStatus } from '../api.js';
+import type { ReceiptTraits } from '../receipts/receipts.js';
 import type { LogTime } from './log-time.js';
 
 /**
  * How a node drives a definition with a `version`. This is a trait, and not `upgraded` and `attach`, because a wrapper may
  * drop or replace those methods. The numbers are versions of the definition, and 0 is the one without a `version`.
  */
-export interface Versions {
+export interface Versions extends ReceiptTraits {
   /** The versions above 0 that this release has, in ascending order. */
   readonly known: readonly number[];
   /** The highest command version of the definition without a `version`. Only a switch enables a higher one. */
@@ -18,10 +19,6 @@ export interface Versions {
   /** The version that has ended the alarm of its `previous` without saying so, unless a later one sets `alarm`. */
   readonly omittingAlarm: number | undefined;
   readonly time: LogTime;
-  /** See `TablesDefinition.stopIfResultsDiffer`. A definition from an earlier release lacks it. */
-  readonly stopsIfResultsDiffer?: boolean;
-  /** Whether every version with tables reports its commands to `MachineHost.receipts`. */
-  readonly recordsAllRuns?: boolean;
   /** Next to the key-value store, a command version is a pair. */
   toCommandVersion(version: number): number;
   fromCommandVersion(commandVersion: number): number;

@@ -19,13 +19,12 @@ export function differencesAfter(start: LogIndex, receipt: readonly CommandHash[
   for (let theirs = 0, own = 0; theirs < receipt.length;) {
     const [expected, run] = [receipt[theirs]!, runs[own]];
     const index = Math.min(expected.index, run?.index ?? expected.index);
-    const [hasLeaderRun, hasOwnRun] = [expected.index === index, run?.index === index];
-    if (hasLeaderRun) theirs++;
-    if (hasOwnRun) own++;
+    if (expected.index === index) theirs++;
+    if (run?.index === index) own++;
     if (index <= start) continue;
     // A wrapper, such as one that validates arguments, can keep a command from the definition.
-    if (!hasOwnRun) differences.push({ index, name: '(unknown)', what: 'did not run' });
-    else if (!hasLeaderRun) differences.push({ index, name: run.name, what: 'was not skipped' });
+    if (run?.index !== index) differences.push({ index, name: '(unknown)', what: 'did not run' });
+    else if (expected.index !== index) differences.push({ index, name: run.name, what: 'was not skipped' });
     else if (run.hash !== expected.hash) differences.push({ index, name: run.name, what: whatDiffers(run, expected) });
   }
   return differences;

@@ -4,7 +4,6 @@ import type { Logger } from '../../logger.js';
 import { mix } from '../../serializer/fingerprint.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import type { ResultsDiffer } from '../api.js';
-import type { Versions } from '../machine/versions.js';
 import { describeDifferences, differencesAfter, namesOf } from './differences.js';
 import type { Run } from './differences.js';
 import { decodeReceipt, encodeReceipt, isReceipt, startOfReceipt } from './format.js';
@@ -23,6 +22,14 @@ const MAX_UNCONFIRMED = 200_000;
 const MAX_SNAPSHOT_WAIT_MS = 4 * INTERVAL_MS;
 
 const SEE = 'see docs/library/edited-commands.md';
+
+/** What a definition tells the node about its receipts. One from an earlier release lacks both fields. */
+export interface ReceiptTraits {
+  /** See `TablesDefinition.stopIfResultsDiffer`. */
+  readonly stopsIfResultsDiffer?: boolean;
+  /** Whether every version with tables reports its commands to `MachineHost.receipts`. */
+  readonly recordsAllRuns?: boolean;
+}
 
 export class Receipts {
   /** Cleared when a snapshot replaces the rows that differ. */
@@ -47,11 +54,11 @@ export class Receipts {
   #appended = { term: 0, through: 0 };
   #nextAt: number;
 
-  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, versions: Versions) {
+  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, traits: ReceiptTraits) {
     this.#clock = clock;
     this.#logger = logger;
-    this.#stops = versions.stopsIfResultsDiffer === true;
-    this.#recordsAllRuns = versions.recordsAllRuns === true;
+    this.#stops = traits.stopsIfResultsDiffer === true;
+    this.#recordsAllRuns = traits.recordsAllRuns === true;
     this.#nextAt = clock.now();
   }
 
