@@ -10,6 +10,11 @@ export class PreVoteChecker {
   #mayHaveYieldedIn: Term | undefined;
 
   turned({ id, raft }: Host, { effects, received }: Turn, roleBefore: Raft['role']): void {
+    // A server may yield once per loss of its leader.
+    if (
+      received.some(({ term, type }) => term === raft.term && (type === 'appendEntries' || type === 'installSnapshot'))
+    )
+      this.#yieldedIn = undefined;
     const rival = received.find((message) => message.type === 'requestVote');
     if (rival === undefined) return;
     if (effects.roleChange !== undefined) this.#mayHaveYieldedIn = raft.term;
