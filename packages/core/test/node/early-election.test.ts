@@ -286,6 +286,31 @@ describe('on a link with a round trip of 20 ms', () => {
     }
   });
 
+  test('a follower campaigns after a candidate that the returning leader has left behind', async () => {
+    await startDistant();
+    const held = cluster.network.block((message) => message.type === 'requestVote' && !message.preVote);
+    const candidate = () => cluster.members.find(({ node }) => node.status().role === 'candidate');
+    const voteRequest = () =>
+      candidate()
+        ?.sends.flat()
+        .findLast((each) => each.type === 'requestVote' && !each.preVote);
+    cluster.network.isolate('1');
+    await cluster.clock.until(() => voteRequest() !== undefined, 'a follower has won the pre-vote');
+    const { id } = candidate()!;
+    const other = id === '2' ? '3' : '2';
+    // The leader commits an entry with the other follower before the vote request arrives, and then crashes.
+    cluster.network.heal();
+    cluster.network.cut('1', id);
+    watch(cluster.member('1').node.propose('a'));
+    await cluster.clock.advance(100);
+    expect(cluster.member(other).machine.applied).toMatchObject([{ command: 'a' }]);
+    cluster.network.block(({ from, to }) => from === '1' || to === '1');
+    held();
+    cluster.transport(id).send('default', [{ ...voteRequest()!, to: other }]);
+    await cluster.clock.advance(150);
+    expect(leader('1')?.id).toBe(other);
+  });
+
   test('pre-votes that crossed during a reset do not split the vote after a later crash', async () => {
     await startDistant();
     for (let crash = 0; crash < 15; crash++) {
