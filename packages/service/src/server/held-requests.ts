@@ -104,9 +104,13 @@ export class HeldRequests {
     if (!isInGrace && !this.#maySilenceGoUnnoticed) return;
     const clock = clockOf(this.#node);
     const timeoutMs = membershipControlOf(this.#node)?.options.electionTimeoutMs.min;
-    this.#timer = clock.setTimer(clock.now() + (timeoutMs === undefined ? defaultGraceMs : timeoutMs / 2), () => {
+    const graceMs = timeoutMs === undefined ? defaultGraceMs : timeoutMs / 2;
+    const at = clock.now() + graceMs;
+    this.#timer = clock.setTimer(at, () => {
       this.#timer = undefined;
-      if (isInGrace) this.#releaseIfCutOff();
+      // After a blocked event loop, the leader's messages are still unread, so the grace period starts again.
+      const wasBlocked = clock.now() - at > graceMs;
+      if (isInGrace && !wasBlocked) this.#releaseIfCutOff();
       this.#schedule();
     });
   }

@@ -1,11 +1,17 @@
 import { onAbort, type Timer } from '@raft/core';
-import { newUuid } from '@raft/core/internal';
+import { internalsOf, newUuid } from '@raft/core/internal';
 import type { ServiceContext } from './context.js';
 import { HeldRequests } from './held-requests.js';
 import { ResponseThrottle } from './throttle.js';
 
 /** How long a subscription is kept for its client's next poll, in milliseconds. */
 const parkedMs = 5000;
+
+/**
+ * How long a subscription with a slow query waits for the node to find a leader again, in milliseconds. The query has
+ * probably caused the election, and would cause another at the client's next server.
+ */
+const recoveryMs = 5000;
 
 /** Maximum polls ended per event-loop iteration. Thousands can end together, and must not delay an election. */
 const endsPerIteration = 128;
@@ -16,7 +22,13 @@ export interface ServedSubscription {
   unsent?: { readonly answer: Uint8Array | null } | { readonly error: unknown } | undefined;
   /** Ends the wait of the current poll. */
   wake?: () => void;
+  /** Set until the next poll, if that has to start the `node.subscribe`. */
+  follow?: (() => void) | undefined;
   unsubscribe?: () => void;
+  /** Until this time, the subscription stays at a node that is cut off. */
+  readonly keptUntil: number;
+  /** Set once the node has been cut off for longer than its grace period. */
+  wasCutOff?: boolean;
   readonly endHold: () => void;
   /** Set between two polls. */
   parked?: { readonly cursor: string; readonly expiry: Timer } | undefined;
@@ -37,12 +49,25 @@ export class ServedSubscriptions {
   }
 
   /** Returns undefined if the server is at capacity. */
-  add(): ServedSubscription | undefined {
+  add(isSlow: boolean): ServedSubscription | undefined {
     if (this.#all.size >= (this.#context.options.maxSubscriptions ?? 10_000)) return undefined;
-    const release = (): void => (subscription.parked === undefined ? subscription.wake?.() : this.end(subscription));
-    const subscription: ServedSubscription = { endHold: HeldRequests.of(this.#context.node).hold(release) };
+    const { clock, node } = this.#context;
+    const subscription: ServedSubscription = {
+      keptUntil: isSlow ? clock.now() + recoveryMs : -Infinity,
+      endHold: HeldRequests.of(node).hold(() => this.#release(subscription)),
+    };
     this.#all.add(subscription);
     return subscription;
+  }
+
+  /** A subscription survives between two polls, because a leader steps down right after a slow run of its query. */
+  #release(subscription: ServedSubscription): void {
+    const { clock, node } = this.#context;
+    const isRunning = internalsOf(node)?.hasStopped() === false;
+    if (isRunning && clock.now() < subscription.keptUntil) return;
+    subscription.wasCutOff = true;
+    if (subscription.parked === undefined) subscription.wake?.();
+    else if (!isRunning) this.end(subscription);
   }
 
   /** Resolves when there is a result to send, after `waitMs`, on an abort, or when the node is cut off. */

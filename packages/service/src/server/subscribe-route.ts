@@ -12,6 +12,9 @@ import { rethrowReadError } from './state-machine-routes.js';
 /** Limits how long a subscription can outlive its client, in milliseconds. */
 const maxWaitMs = 60_000;
 
+/** A first read that takes this many milliseconds may have cost the node its leader or its leadership. */
+const slowReadMs = 400;
+
 type AnyNode = RaftNode<never, unknown, never, unknown>;
 type Reply = kvV1.SubscribeResponse.$Properties;
 
@@ -21,6 +24,8 @@ type Reply = kvV1.SubscribeResponse.$Properties;
  * Results cannot go backward, although they carry no log index. A cursor is valid once, so a poll continues a
  * subscription only if its client has received that subscription's latest response. After a failover or a lost response,
  * the poll starts a new subscription, whose first result is linearizable.
+ *
+ * A result is sent even if the node has lost its leader since. A slow query causes just that, on every server.
  */
 export function subscribeRoute(
   context: ServiceContext,
@@ -56,24 +61,31 @@ export function subscribeRoute(
   async function perform(body: Uint8Array, options: RouteOptions): Promise<Reply> {
     const { timeoutMs = maxWaitMs, signal, call, caller } = options;
     const request = decodeMessage(kvV1.SubscribeRequest, body, 'subscribe request');
-    checkFollows();
     const mayWait = node.subscribe !== undefined && call?.mayWait?.() !== false;
     let subscription = subscriptions.take(request.cursor);
     const isNew = request.restart || !mayWait || subscription === undefined;
     try {
       if (isNew || subscription === undefined) {
         if (subscription !== undefined) subscriptions.end(subscription);
+        checkFollows();
         const query = formats.query.decode(request.query);
+        const startedAt = context.clock.now();
         // Read first, so that every client learns of a query that fails from the start.
         const value = await HeldRequests.of(context.node)
           .read(options, (signal) =>
             context.read('linearizable', { ...options, signal }, (limits) => node.read(wrap(query), limits)),
           )
           .catch(rethrowReadError);
-        checkFollows();
-        subscription = mayWait ? subscriptions.add() : undefined;
+        const isSlow = context.clock.now() - startedAt >= slowReadMs;
+        subscription = mayWait ? subscriptions.add(isSlow) : undefined;
         if (subscription === undefined) return { answer: formats.answer.encode(value) };
-        follow(query, subscription, request.wantsErrors);
+        subscription.follow = follow.bind(undefined, query, subscription, request.wantsErrors);
+        // `node.subscribe` runs the query again. Do not make the client wait for that, or run it for one that has left.
+        if (isSlow) subscription.unsent = { answer: formats.answer.encode(value) };
+      } else context.role.checkMember();
+      if (subscription.unsent === undefined) {
+        subscription.follow?.();
+        subscription.follow = undefined;
       }
       await subscriptions.wait(
         subscription,
@@ -81,7 +93,9 @@ export function subscribeRoute(
         signal!,
       );
       if (signal!.aborted) throw new AbortedError('the poll was canceled');
-      checkFollows();
+      // A poll can also expire during a slow run, before the node has read its leader's latest messages.
+      if (subscription.unsent === undefined && subscription.wasCutOff === true) checkFollows();
+      subscription.wasCutOff = false;
       // The token may have been revoked during the wait.
       context.access.check({ role: 'read' }, caller);
       const { unsent } = subscription;
