@@ -104,7 +104,7 @@ export interface Attempt {
   readonly leftMs: number;
   /** The time that the server is given, including the margin for its response (see `calleeTimeoutMs`). */
   readonly serverTimeoutMs: number;
-  /** Receives a response that arrives after the attempt has timed out. */
+  /** Receives a response that arrives after the attempt has timed out, or after the client has left its server. */
   readonly onLateAnswer: ((answer: Answer) => void) | undefined;
 }
 

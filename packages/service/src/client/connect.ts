@@ -33,6 +33,7 @@ import { checkCall, clientOptionNames, type ClientOptions } from './options.js';
 import type { Answer as Response } from './request.js';
 import { protocol, type StateMachineAnswer } from './state-machine-protocol.js';
 import type { Listener } from './subscriptions/subscriber.js';
+import { queryNameOf } from './slow-queries.js';
 import { Subscriptions } from './subscriptions/subscriptions.js';
 
 const readOptionNames = [...callOptionNames, 'level'];
@@ -262,7 +263,8 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     checkLevelFields(options.level);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };
     const history = this.#dispatcher.history.ofLevel(options.level);
-    const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', history } as const;
+    const queryName = queryNameOf(query);
+    const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', history, queryName } as const;
     return this.#formats.answer.decode((await this.#dispatcher.call(request, options)).answer);
   }
 

@@ -30,6 +30,8 @@ export interface PreparedRequest<Type extends string = string> {
   readonly cancelsOnTimeout?: boolean | undefined;
   /** Set if the server may hold the request, so that the lack of a response is no reason to check the server. */
   readonly isLongPoll?: boolean | undefined;
+  /** Set if the request runs a query of the application, which may block its server. See `SlowQueries`. */
+  readonly queryName?: string | undefined;
   /** Set for a `read` that only the leader serves, so that a follower may forward it. */
   readonly needsLeader?: boolean | undefined;
   /** Set if older servers do not know the request. The call then fails as soon as the servers keep refusing it. */

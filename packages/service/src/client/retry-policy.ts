@@ -9,6 +9,13 @@ import {
 import { withMessage } from '../wire/errors.js';
 import type { LeaderHint } from './servers.js';
 
+/** The codes with which a read fails because of its query. The other errors come from the connection or the cluster. */
+const queryErrorCodes: ReadonlySet<string> = new Set([
+  'RAFT_INVALID_ARGUMENT',
+  'RAFT_COMMAND_VERSION',
+  'RAFT_COMMAND_REJECTED',
+]);
+
 /** The next step after an attempt that failed. */
 export type RetryDecision =
   | { readonly type: 'retry'; readonly where: 'here' }
@@ -49,6 +56,10 @@ export function isMaybeDone(error: RaftError, maybeDone: boolean): boolean {
   if (maybeDone) return true;
   // A refused call was not applied: the service fails a call without a response only before starting the write.
   return error instanceof ChannelError && error.delivered === 'maybe' && error.code !== 'RAFT_CHANNEL_REFUSED';
+}
+
+export function isQueryError(error: RaftError): boolean {
+  return queryErrorCodes.has(error.code);
 }
 
 /** Whether the client stopped waiting for the response. */

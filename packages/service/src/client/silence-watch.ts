@@ -10,7 +10,7 @@ const recheckFactor = 4;
 interface Waiting<Sent> {
   readonly address: Address;
   readonly attempts: Set<Sent>;
-  /** How many of the attempts are not long polls. */
+  /** How many of the attempts do not expect silence. */
   calls: number;
   /** When the server began to owe a response. Undefined if it owes none. */
   since: number | undefined;
@@ -25,7 +25,8 @@ interface Waiting<Sent> {
  * address of a deleted container all leave their connections open.
  *
  * A server holds a long poll on purpose, and a check for each would double the load of idle watches. Long polls therefore
- * count only until the client has reached the server, but they leave with the other attempts.
+ * count only until the client has reached the server, but they leave with the other attempts. A query that is known to
+ * block its server expects silence too.
  */
 export class SilenceWatch<Sent> {
   readonly #servers: Servers;
@@ -43,7 +44,7 @@ export class SilenceWatch<Sent> {
   }
 
   /** Call this when an attempt starts. */
-  add(address: Address, sent: Sent, isLongPoll: boolean): void {
+  add(address: Address, sent: Sent, expectsSilence: boolean): void {
     if (this.#servers.count === 1 && !this.#servers.canLookUp) return;
     let waiting = this.#waiting.get(address);
     if (waiting === undefined) {
@@ -59,17 +60,17 @@ export class SilenceWatch<Sent> {
       this.#waiting.set(address, waiting);
     }
     waiting.attempts.add(sent);
-    if (!isLongPoll) waiting.calls++;
-    if (isLongPoll && this.#servers.isReached(address)) return;
+    if (!expectsSilence) waiting.calls++;
+    if (expectsSilence && this.#servers.isReached(address)) return;
     waiting.since ??= this.#lifetime.clock.now();
     this.#schedule(waiting);
   }
 
   /** Call this when an attempt ends. */
-  delete(address: Address, sent: Sent, isLongPoll: boolean, hasResponse: boolean): void {
+  delete(address: Address, sent: Sent, expectsSilence: boolean, hasResponse: boolean): void {
     const waiting = this.#waiting.get(address);
     if (waiting?.attempts.delete(sent) !== true) return;
-    if (!isLongPoll) waiting.calls--;
+    if (!expectsSilence) waiting.calls--;
     if (!this.#isOwed(waiting)) return this.#rest(waiting, hasResponse);
     if (!hasResponse) return;
     waiting.check?.abort();

@@ -11,12 +11,13 @@ import type { Lifetime } from '../lifetime.js';
 import { LinkedController } from '../linked-controller.js';
 import { type Answer, isBatchAnswer, isError, type PreparedRequest, type Protocol } from '../request.js';
 import { decodeServerResponse } from '../responses.js';
-import { isRefusedCall } from '../retry-policy.js';
+import { isQueryError, isRefusedCall } from '../retry-policy.js';
 import { countDown, type SendLimits } from '../send-limits.js';
 import { ServerSearch } from '../server-search.js';
 import type { ServerChannel, Servers } from '../servers.js';
 import type { Slot } from '../session-window.js';
 import { SilenceWatch } from '../silence-watch.js';
+import { SlowQueries } from '../slow-queries.js';
 import { StrandedCommands } from '../stranded-commands.js';
 import { failure, type Outcome } from './stage.js';
 
@@ -34,6 +35,9 @@ const canForward: ReadonlySet<string> = new Set([
   'transferLeadership',
 ]);
 
+/** A query that is known to be slow gets this many times its last duration before it is tried at another server. */
+const slowRunFactor = 1.5;
+
 export interface ConnectionParts {
   readonly servers: Servers;
   readonly discovery: Pick<Discovery, 'onAnswer'>;
@@ -50,11 +54,17 @@ export interface SentAttempt {
   readonly address: string;
   /** Whether the request acknowledged all earlier commands of its session. */
   wasOldest: boolean;
+  /** Set if the request runs a query that may block its server. See {@link SlowQueries}. */
+  readonly isSuspect?: boolean;
+  /** How long that query took at this server the last time. */
+  readonly lastRunMs?: number | undefined;
+  /** Set if the call has continued at another server, while this one may still respond. */
+  isLeft?: true;
   /** Set while the attempt waits for the probe of its server. */
   isProbing?: boolean;
   /** Set if the request was given to a channel during its handshake. */
   handshake?: { readonly channel: ServerChannel; readonly withdrawal: LinkedController };
-  /** Cancels a poll when the client leaves its server, which would otherwise hold it even after the watch has ended. */
+  /** Cancels a long poll when the client leaves its server, which would otherwise hold it even after the watch has ended. */
   poll?: LinkedController;
   /** Set if the request was aborted because the client left its server during the handshake. */
   isWithdrawn?: true;
@@ -72,6 +82,7 @@ export class ConnectionStage {
   readonly #search: ServerSearch;
   readonly #silence: SilenceWatch<SentAttempt>;
   readonly #stranded = new StrandedCommands<SentAttempt>();
+  readonly #slowQueries = new SlowQueries();
 
   constructor(parts: ConnectionParts, respond: (sent: Readonly<SentAttempt>, outcome: Outcome) => void) {
     this.#parts = parts;
@@ -85,7 +96,12 @@ export class ConnectionStage {
   send(attempt: Attempt): void {
     assert(attempt.timeoutMs > 0 && attempt.timeoutMs <= attempt.leftMs, 'an attempt ends by the deadline of its call');
     const { target, token } = this.#parts.servers;
-    const sent: SentAttempt = { attempt, address: attempt.address ?? target, wasOldest: false, token };
+    const { queryName, isLongPoll = false } = attempt.call.request;
+    const isSuspect = queryName !== undefined && this.#slowQueries.has(queryName);
+    const lastRun = isSuspect ? this.#slowQueries.lastRun(queryName, attempt.call.history.id) : undefined;
+    const address = attempt.address ?? lastRun?.address ?? target;
+    const sent: SentAttempt = { attempt, address, wasOldest: false, token, isSuspect, lastRunMs: lastRun?.tookMs };
+    const expectsSilence = isLongPoll || isSuspect;
     let response: Promise<Uint8Array> | undefined;
     try {
       response = this.#start(sent);
@@ -95,28 +111,54 @@ export class ConnectionStage {
     }
     if (response === undefined) return this.#respond(sent, batchUnsupported);
     if (attempt.call.session.slot !== undefined) this.#stranded.add(sent);
-    this.#silence.add(sent.address, sent, attempt.call.request.isLongPoll === true);
+    this.#silence.add(address, sent, expectsSilence);
     response.then(
       (bytes) => {
-        this.#ended(sent, true);
+        this.#ended(sent, expectsSilence, true);
+        if (sent.isLeft) return this.#answeredLate(sent, bytes);
         if (!isCurrent(attempt)) return;
         const outcome = this.#answered(sent, bytes);
+        this.#noteQuery(sent, outcome);
         if (!isError(outcome) || outcome.error instanceof OutOfOrderError) this.#retryStranded(sent.address);
         if (isError(outcome)) this.#rejected(sent, outcome);
         else this.#respond(sent, outcome);
       },
       (error: unknown) => {
-        this.#ended(sent, false);
+        this.#ended(sent, expectsSilence, false);
         if (isCurrent(attempt)) this.#respond(sent, this.#failed(sent, error));
       },
     );
   }
 
-  #ended(sent: SentAttempt, hasResponse: boolean): void {
+  #ended(sent: SentAttempt, expectsSilence: boolean, hasResponse: boolean): void {
     sent.handshake?.withdrawal.unlink();
     sent.poll?.unlink();
     this.#stranded.delete(sent);
-    this.#silence.delete(sent.address, sent, sent.attempt.call.request.isLongPoll === true, hasResponse);
+    this.#silence.delete(sent.address, sent, expectsSilence, hasResponse);
+  }
+
+  /** A server that the client has left, or at which an attempt has timed out, may still be the first to respond. */
+  #answeredLate(sent: SentAttempt, bytes: Uint8Array): void {
+    const { call, onLateAnswer } = sent.attempt;
+    const answer = decodeServerResponse(this.#parts.protocol, bytes, sent.address, call.request);
+    const isAwaited = call.retry.attempt !== undefined || call.retry.timer !== undefined;
+    if (isAwaited && !isError(answer)) this.#noteQuery(sent, answer);
+    onLateAnswer?.(answer);
+  }
+
+  /** Records the outcome of an attempt for {@link SlowQueries}. */
+  #noteQuery({ attempt, address, isSuspect }: SentAttempt, outcome: Outcome): void {
+    const { request, deadline, history } = attempt.call;
+    const { queryName } = request;
+    const queries = this.#slowQueries;
+    if (queryName === undefined || !(isSuspect || queries.has(queryName))) return;
+    if (isError(outcome) && !isQueryError(outcome.error)) return queries.failed(queryName, address);
+    if (request.isLongPoll === true) return;
+    const now = this.#parts.lifetime.clock.now();
+    const tookMs = now - (deadline - attempt.leftMs);
+    // The client leaves a server after two silent periods at the earliest.
+    if (tookMs < 2 * this.#search.silenceMs) queries.ranFast(queryName, now);
+    else queries.ranSlowly(queryName, { address, historyId: history.id, tookMs }, now);
   }
 
   #rejected(sent: SentAttempt, response: ErrorResponse): void {
@@ -149,7 +191,8 @@ export class ConnectionStage {
 
   /**
    * Ends an attempt at a server that the client has left, so that its call continues at the new one. A write without a
-   * session keeps waiting once it is sent, because only that server can tell its outcome.
+   * session keeps waiting once it is sent, because only that server can tell its outcome. So does a query that may be
+   * the cause of the silence.
    */
   #release(sent: SentAttempt): void {
     const { attempt, address, handshake, isProbing } = sent;
@@ -157,7 +200,10 @@ export class ConnectionStage {
     if (handshake?.channel.isConnected === false) {
       sent.isWithdrawn = true;
       handshake.withdrawal.abort(undefined);
-    } else if (isProbing || attempt.call.isRetrySafe) {
+    } else if (isProbing || (attempt.call.isRetrySafe && !sent.isSuspect)) {
+      const { queryName } = attempt.call.request;
+      if (!isProbing && queryName !== undefined) this.#slowQueries.moved(queryName);
+      sent.isLeft = true;
       const message = `no response from ${address} before the client switched to ${this.#parts.servers.target}`;
       this.#respond(sent, this.#failed(sent, new ChannelError('RAFT_TIMEOUT', message, isProbing ? 'no' : 'maybe')));
       sent.poll?.abort(undefined);
@@ -210,9 +256,9 @@ export class ConnectionStage {
   }
 
   #request(sent: SentAttempt, leftMs: number): Promise<Uint8Array> {
-    const { servers, protocol } = this.#parts;
+    const { servers } = this.#parts;
     const { attempt, address } = sent;
-    const { call, onLateAnswer } = attempt;
+    const { call } = attempt;
     const { request } = call;
     const { slot } = call.session;
     // Every server has failed, so request forwarding: the leader may be reachable from a follower but not from here.
@@ -233,14 +279,16 @@ export class ConnectionStage {
     const payload = request.encode(header);
     const withdrawal = channel.isConnected === false ? new LinkedController(call.limits.signal) : undefined;
     if (withdrawal !== undefined) sent.handshake = { channel, withdrawal };
-    if (request.cancelsOnTimeout === true) sent.poll = withdrawal ?? new LinkedController(call.limits.signal);
+    const cancels = request.cancelsOnTimeout === true;
+    if (cancels && request.isLongPoll === true) sent.poll = withdrawal ?? new LinkedController(call.limits.signal);
+    const attemptMs = Math.max(attempt.timeoutMs, slowRunFactor * (sent.lastRunMs ?? 0));
     return channel.request(payload, {
-      timeoutMs: awaitsNode ? leftMs : Math.min(attempt.timeoutMs, leftMs),
+      timeoutMs: awaitsNode ? leftMs : Math.min(attemptMs, leftMs),
       // Once a response starts arriving, allow it all the remaining time. Restarting on another server would be slower.
       receivingTimeoutMs: leftMs,
       movingTimeoutMs: leftMs + call.overtimeMs,
       signal: (withdrawal ?? sent.poll)?.signal ?? call.limits.signal,
-      onLateAnswer: onLateAnswer && ((bytes) => onLateAnswer(decodeServerResponse(protocol, bytes, address, request))),
+      onLateAnswer: cancels || !attempt.onLateAnswer ? undefined : (bytes) => this.#answeredLate(sent, bytes),
     });
   }
 
@@ -289,7 +337,8 @@ export class ConnectionStage {
     }
   }
 
-  #failed({ attempt, address, isWithdrawn }: SentAttempt, error: unknown): Outcome {
+  #failed(sent: SentAttempt, error: unknown): Outcome {
+    const { attempt, address, isWithdrawn } = sent;
     // Only the channel knows for certain that the request was not sent, so keep its `delivered`.
     if (isWithdrawn && error instanceof ChannelError && error.code === 'RAFT_ABORTED')
       error = new ChannelError('RAFT_CHANNEL_LOST', `cannot reach ${address}: no handshake yet`, error.delivered);
@@ -299,6 +348,8 @@ export class ConnectionStage {
     if (attempt.call.size > 1 && isRefusedCall(error) && !lifetime.isClosed)
       this.#batchSupport.forget(servers.channel(address));
     const response: ErrorResponse = { type: 'error', error, maybeDone: false };
+    // A caller that gives up says nothing about the server.
+    if (error.code !== 'RAFT_ABORTED') this.#noteQuery(sent, response);
     return response;
   }
 }

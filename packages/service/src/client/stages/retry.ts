@@ -117,15 +117,15 @@ export class RetryStage {
     assert(!state.isUncertain || call.isRetrySafe, 'a write that may have been applied is retried only in a session');
     const { sentIn } = call.history;
     // A read that was too slow for one attempt would also be too slow for the shorter ones that follow.
-    const acceptsLate = call.isRetrySafe && call.request.cancelsOnTimeout !== true;
+    const outlivesTimeout = call.isRetrySafe && call.request.cancelsOnTimeout !== true;
     const timeoutMs = attemptMs(call, leftMs);
     const attempt: Attempt = {
       call,
       address,
       timeoutMs,
       leftMs,
-      serverTimeoutMs: acceptsLate ? Math.max(leftMs, state.reservedMs) : timeoutMs,
-      onLateAnswer: acceptsLate ? (answer) => this.#answeredLate(call, { answer, sentIn }, attempt) : undefined,
+      serverTimeoutMs: outlivesTimeout ? Math.max(leftMs, state.reservedMs) : timeoutMs,
+      onLateAnswer: call.isRetrySafe ? (answer) => this.#answeredLate(call, { answer, sentIn }, attempt) : undefined,
     };
     state.attempt = attempt;
     this.#links.send(attempt);

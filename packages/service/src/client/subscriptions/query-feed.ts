@@ -6,6 +6,7 @@ import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../dispatcher.js';
 import { LongPolls } from '../long-polls.js';
 import type { PreparedRequest } from '../request.js';
+import { isQueryError } from '../retry-policy.js';
 import type { StateMachineAnswer } from '../state-machine-protocol.js';
 import type { StartQueue } from './start-queue.js';
 import type { SharedResult, Subscriber } from './subscriber.js';
@@ -19,13 +20,6 @@ const pauseMs = 1000;
 /** How long a request is retried before its error is logged, in milliseconds. */
 const retryMs = 60_000;
 
-/** The codes with which a read fails because of its query. The other errors come from the connection or the cluster. */
-const queryErrorCodes: ReadonlySet<string> = new Set([
-  'RAFT_INVALID_ARGUMENT',
-  'RAFT_COMMAND_VERSION',
-  'RAFT_COMMAND_REJECTED',
-]);
-
 export interface FeedHost {
   readonly starts: StartQueue;
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
@@ -37,6 +31,7 @@ export interface FeedHost {
 export class QueryFeed {
   readonly #host: FeedHost;
   readonly #query: Uint8Array | null;
+  readonly #queryName: string;
   readonly #subscribers = new Set<Subscriber>();
   /** Added after the current request was sent. Its result may lack writes that they have seen, so they wait for the next. */
   readonly #joining = new Set<Subscriber>();
@@ -50,9 +45,10 @@ export class QueryFeed {
   #cursor = '';
   #latest: SharedResult | undefined;
 
-  constructor(host: FeedHost, query: Uint8Array | null) {
+  constructor(host: FeedHost, query: Uint8Array | null, queryName: string) {
     this.#host = host;
     this.#query = query;
+    this.#queryName = queryName;
     // The subscribers of this tick share the first request.
     void Promise.resolve().then(() => this.#run());
   }
@@ -120,7 +116,8 @@ export class QueryFeed {
       if (!(error instanceof RaftError) || error.code !== 'RAFT_CHANNEL_REFUSED') throw error;
       // The server is too old for the request. Successive linearizable reads cannot go backward either.
       const encode = protoRequest({ read: { query: this.#query } });
-      return polls.send({ ...limits, request: () => ({ type: 'read', kind: 'read', encode, attemptMs: timeoutMs }) });
+      const read = { type: 'read', kind: 'read', encode, attemptMs: timeoutMs, queryName: this.#queryName } as const;
+      return polls.send({ ...limits, request: () => read });
     }
   }
 
@@ -143,7 +140,15 @@ export class QueryFeed {
     };
     const attemptMs = waitMs + this.#host.dispatcher.options.timeoutMs;
     const encode = protoRequest({ subscribe });
-    return { type: 'subscribe', kind: 'read', encode, attemptMs, cancelsOnTimeout: true, isLongPoll: waitMs > 0 };
+    return {
+      type: 'subscribe',
+      kind: 'read',
+      encode,
+      attemptMs,
+      cancelsOnTimeout: true,
+      isLongPoll: waitMs > 0,
+      queryName: this.#queryName,
+    };
   }
 
   #publish(answer: Uint8Array | null | undefined): void {
@@ -156,7 +161,7 @@ export class QueryFeed {
   }
 
   #report(error: unknown): void {
-    if (error instanceof RaftError && queryErrorCodes.has(error.code)) {
+    if (error instanceof RaftError && isQueryError(error)) {
       const subscribers = [...this.#subscribers];
       const failure = { error, key: failureKey(error) };
       for (const subscriber of subscribers) void subscriber.offer(failure);
