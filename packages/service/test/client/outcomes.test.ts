@@ -13,7 +13,6 @@ import {
 import { describe, expect, it } from 'vitest';
 import { HistoryChangedError } from '../../src/errors.js';
 import {
-  alive,
   type Asked,
   inSequence,
   leads,
@@ -22,6 +21,7 @@ import {
   respondsWith,
   type Script,
   silent,
+  withLeader,
 } from '../fakes/servers.js';
 import { watch } from '../fakes/outcome.js';
 import { worlds } from '../fakes/world.js';
@@ -276,8 +276,8 @@ describe.each(worlds)('a deadline (%s)', (_client, world) => {
 
   it('leaves time to retry a read on another server', async () => {
     const { servers, client, clock } = world();
-    servers.on('a', alive(silent));
-    servers.on('b', leads);
+    servers.on('a', silent);
+    servers.on('b', withLeader('a', leads));
     const read = watch(client.read('k', { timeoutMs: 1000 }));
     await clock.advance(500);
     expect(read.code).toBe('done');

@@ -10,7 +10,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Lifetime } from '../../src/client/lifetime.js';
 import { type Outcome, watch } from '../fakes/outcome.js';
-import { alive, type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
+import { type Asked, inSequence, leads, proposed, respondsWith, type Script, silent } from '../fakes/servers.js';
 import { batchingWorld, type World, worlds } from '../fakes/world.js';
 
 /** Opens sessions with ids 100, 200 and so on, and passes non-session requests to `script`. */
@@ -68,7 +68,7 @@ describe.each(worlds)('writes in a session (%s)', (_client, world) => {
   it('accept a late response to a timed-out attempt if it arrives first', async () => {
     const made = world({ sessions: true });
     const late: Asked[] = [];
-    const holds = alive(opens((asked) => void late.push(asked)));
+    const holds = opens((asked) => void (asked.request.status || late.push(asked)));
     for (const address of ['a', 'b', 'c']) made.servers.on(address, holds);
     const write = watch(made.client.propose('k', { timeoutMs: 1000 }));
     await made.clock.advance(600);

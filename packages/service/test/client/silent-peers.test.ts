@@ -2,7 +2,7 @@ import { ChannelError, NotLeaderError, type RequestOptions } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { Lifetime } from '../../src/client/lifetime.js';
 import { watch } from '../fakes/outcome.js';
-import { alive, leads, type Script, silent } from '../fakes/servers.js';
+import { leads, type Script, silent } from '../fakes/servers.js';
 import { connectWorld, worlds } from '../fakes/world.js';
 
 describe.each(worlds)('connecting without sessions (%s)', (_, makeWorld) => {
@@ -44,15 +44,12 @@ describe.each(worlds)('connecting without sessions (%s)', (_, makeWorld) => {
     expect([clock.timers, ...writes()]).toEqual([0, `${server}1`, `${server}2`]);
   });
 
-  it('stays with a first peer that has connected, however slow the call is', async () => {
+  it('sends the call only to a first peer that has connected, however slowly it responds', async () => {
     const { clock, client, servers } = setUp({});
-    servers.on(
-      'a',
-      alive((asked) => void clock.setTimer(3000, () => leads(asked))),
-    );
+    servers.on('a', (asked) => void clock.setTimer(3000, () => leads(asked)));
     const outcome = watch(client.propose('1'));
     await clock.advance(5000);
-    expect([outcome.code, servers.order, servers.channels.length]).toEqual(['done', 'a a a a a', 1]);
+    expect([outcome.code, ...servers.calls.map(({ address }) => address)]).toEqual(['done', 'a']);
   });
 
   it('does not resend a write if the channel has sent it while reporting no connection', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Servers } from '../../src/client/servers.js';
-import { alive, leads } from '../fakes/servers.js';
+import { leads, withLeader } from '../fakes/servers.js';
 import { connectWorld } from '../fakes/world.js';
 
 it('a client leaves a server only after it has been silent for several round trips', () => {
@@ -40,11 +40,8 @@ it.each([
   ['leaves a server that has only served a read, which may be local', 'read', 'b'],
 ] as const)('when an old request times out, a client %s', async (_, method, expected) => {
   const { clock, servers, client } = connectWorld();
-  servers.on(
-    'a',
-    alive((asked) => void (asked.key === 'stuck' || clock.setTimer(clock.now() + 300, () => leads(asked)))),
-  );
-  servers.on('b', leads);
+  servers.on('a', (asked) => void (asked.key === 'stuck' || clock.setTimer(clock.now() + 300, () => leads(asked))));
+  servers.on('b', withLeader('a', leads));
   client.read('stuck').catch(() => {});
   await clock.advance(1800);
   const recent = client[method]('recent');

@@ -174,3 +174,11 @@ export const alive =
   (script: Script): Script =>
   (asked) =>
     asked.request.status ? asked.answer({ status: { id: asked.address, role: 'leader' } }) : script(asked);
+
+/** Names `leader` in its status, so that the client finds no new leader, however long that one is blocked. */
+export const withLeader =
+  (leader: Address, script: Script): Script =>
+  (asked) =>
+    asked.request.status
+      ? asked.answer({ status: { id: asked.address, role: 'follower', leaderId: leader } })
+      : script(asked);
