@@ -13,6 +13,9 @@ const parkedMs = 5000;
  */
 const recoveryMs = 5000;
 
+/** The same after each result. A leader steps down right after a slow run, before it has read its successor's messages. */
+const afterResultMs = 250;
+
 /** Maximum polls ended per event-loop iteration. Thousands can end together, and must not delay an election. */
 const endsPerIteration = 128;
 
@@ -26,7 +29,7 @@ export interface ServedSubscription {
   follow?: (() => void) | undefined;
   unsubscribe?: () => void;
   /** Until this time, the subscription stays at a node that is cut off. */
-  readonly keptUntil: number;
+  keptUntil: number;
   /** Set once the node has been cut off for longer than its grace period. */
   wasCutOff?: boolean;
   readonly endHold: () => void;
@@ -60,14 +63,20 @@ export class ServedSubscriptions {
     return subscription;
   }
 
-  /** A subscription survives between two polls, because a leader steps down right after a slow run of its query. */
+  /** Passes the outcome of a run to the current or next poll. */
+  offer(subscription: ServedSubscription, outcome: ServedSubscription['unsent']): void {
+    subscription.unsent = outcome;
+    subscription.keptUntil = Math.max(subscription.keptUntil, this.#context.clock.now() + afterResultMs);
+    subscription.wake?.();
+  }
+
   #release(subscription: ServedSubscription): void {
     const { clock, node } = this.#context;
     const isRunning = internalsOf(node)?.hasStopped() === false;
     if (isRunning && clock.now() < subscription.keptUntil) return;
     subscription.wasCutOff = true;
     if (subscription.parked === undefined) subscription.wake?.();
-    else if (!isRunning) this.end(subscription);
+    else this.end(subscription);
   }
 
   /** Resolves when there is a result to send, after `waitMs`, on an abort, or when the node is cut off. */

@@ -42,15 +42,11 @@ export function subscribeRoute(
   }
 
   function follow(query: unknown, subscription: ServedSubscription, wantsErrors: boolean): void {
-    const onError = (error: unknown): void => {
-      subscription.unsent = { error };
-      subscription.wake?.();
-    };
+    const onError = (error: unknown): void => subscriptions.offer(subscription, { error });
     const listener = (value: unknown): void => {
       try {
         // Encode it now, because it may be a part of the state that later commands mutate.
-        subscription.unsent = { answer: formats.answer.encode(value) };
-        subscription.wake?.();
+        subscriptions.offer(subscription, { answer: formats.answer.encode(value) });
       } catch (error) {
         onError(error);
       }

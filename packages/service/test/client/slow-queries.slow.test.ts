@@ -33,6 +33,17 @@ describe.each([
       expect(state).toMatchObject({ elections: 0, runs: 4 });
     });
 
+    it('does not follow the writes of its client from leader to leader', async () => {
+      const { clock, state, connected } = await blockingCluster(2000, options);
+      const client = await connected();
+      const read = watch(client.read(['report', 0]));
+      for (let round = 0; round < 40; round++) {
+        await clock.advance(100);
+        watch(client.propose(['add', 0]));
+      }
+      expect([read.value, state.runs]).toEqual([0, 2]);
+    });
+
     it('causes no more elections when it keeps throwing', async () => {
       const { clock, state, done, connected } = await blockingCluster(1200, options);
       const client = await connected();
@@ -90,6 +101,34 @@ describe.each([
       }
       expect(seen).toEqual([0, 1, 2, 3, 4, 5, 6]);
       expect(state).toMatchObject({ elections: 0, runs: 4 });
+    });
+
+    it('waits at its server if that needs a while to find the next leader', async () => {
+      const { clock, network, state, leader, connected } = await blockingCluster(1200, options);
+      const first = leader();
+      (await connected()).subscribe(['report', 0], () => {});
+      await clock.advance(100);
+      network.isolate(first);
+      await clock.advance(4000);
+      expect(state.runs).toBe(2);
+      network.rejoin(first);
+      await clock.advance(5000);
+      expect(state.runs).toBe(3);
+    });
+
+    it('continues at a leader that steps down after a later run', async () => {
+      const { clock, state, connected } = await blockingCluster(0, options);
+      // Opening a session would cause a run without a new result.
+      const [client, writer] = [await connected(), await connected({ sessions: false })];
+      const seen: number[] = [];
+      client.subscribe(['report', 0], (count) => seen.push(count));
+      await clock.advance(100);
+      state.queryMs = 3000;
+      watch(writer.propose(['add', 0]));
+      state.runs = 0;
+      await clock.advance(10_000);
+      // The new leader's first entry causes the second run.
+      expect([seen, state.runs, state.elections]).toEqual([[0, 1], 2, 1]);
     });
 
     it('stays at its server when a poll expires during a run that does not change the result', async () => {
