@@ -1,6 +1,6 @@
 import type { RequestVote } from '../../messages.js';
 import type { NodeId } from '../../types.js';
-import { statedPromiseMs } from '../lease.js';
+import { statedPromiseMs } from '../promise-duration.js';
 import type { Leader, RaftState } from '../state.js';
 
 // Each node checks that its own election timeout is at least two heartbeat intervals, but the leader's interval must fit
