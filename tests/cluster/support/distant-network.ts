@@ -36,7 +36,7 @@ export function distantNetwork(clock: Clock, random: Random, { roundTripMs, hand
   };
 
   const dial: LaneDial = (_address, hello, events) => {
-    const [from, to] = [hello.nodeId, hello.targetId!];
+    const [from, to] = [hello.nodeId, hello.targetId];
     const server = transports.get(to);
     let opened = false;
     const connection: Connection = {
