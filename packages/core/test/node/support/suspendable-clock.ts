@@ -28,7 +28,9 @@ export function suspendableClock(world: Clock, { hasWall = true } = {}): Suspend
       else arm();
     };
     const arm = (): void => {
-      timer = world.setTimer(at + missedMs, () => run(ring));
+      // The sum can be rounded down, so that `ring` would find it too early and arm the same time forever.
+      const worldAt = at + missedMs;
+      timer = world.setTimer(worldAt - missedMs < at ? worldAt + 1e-6 : worldAt, () => run(ring));
     };
     arm();
     return {
