@@ -337,7 +337,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#subscriptions.stop();
     // These come last, because a listener may call `stop` again.
     this.#jobs.stop(this.#stoppedError(false));
-    if (wasRunning) this.#driver?.announceRole(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
+    if (wasRunning)
+      this.#driver?.roles.stopped(this.#failure === undefined ? 'the node is stopped' : 'the node failed');
     return this.#closing;
   }
 

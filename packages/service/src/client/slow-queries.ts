@@ -18,7 +18,7 @@ interface Suspect {
   run: QueryRun | undefined;
 }
 
-/** Queries with the same name count as one. Those of a handwritten state machine may have no name, and then all do. */
+/** Queries with the same name count as one. A handwritten state machine's unnamed queries all count as one. */
 export function queryNameOf(query: unknown): string {
   return Array.isArray(query) && typeof query[0] === 'string' ? query[0] : '';
 }

@@ -27,7 +27,7 @@ export const receiptSituations = [
   'editsMadePermanent',
 ] as const;
 
-/** The error has no code of its own. */
+/** The error has no dedicated code. */
 export const isStopForResults = (message: string): boolean => message.includes('stopIfResultsDiffer');
 
 export interface EditedRelease {
