@@ -71,6 +71,31 @@ it('a client cancels its poll at the silent leader that it leaves', async () => 
   expect(openAtLeader).toBe(0);
 });
 
+it('a client cancels the first request of a watch at the silent leader that it leaves', async () => {
+  const cluster = await virtualCluster();
+  const leader = cluster.leaderId();
+  const inner = cluster.network.connector({ id: 'watcher' });
+  const signals: (AbortSignal | undefined)[] = [];
+  const connector: Connector = {
+    connect(address) {
+      const channel = inner.connect(address);
+      const request = channel.request.bind(channel);
+      channel.request = (payload, options) => {
+        if (address === leader && kvV1.Request.decode(payload).watch) signals.push(options?.signal);
+        return request(payload, options);
+      };
+      return channel;
+    },
+  };
+  const { client } = cluster.connect({ peers: [leader, ...ids], refreshMs: 0, connector });
+  await cluster.run(client.set('key', 'old'));
+  cluster.network.cutOneWay(leader, 'watcher');
+  cluster.network.block(({ from, to }) => from === leader || to === leader);
+  watch(client.watch({ key: 'other' })[Symbol.asyncIterator]().next());
+  await cluster.run(client.set('key', 'new'));
+  expect(signals.map((signal) => signal?.aborted)).toEqual([true]);
+});
+
 it('a client does not check a server that holds its watches and lock waits', async () => {
   const { cluster, client, statusRequests } = await setUp();
   await cluster.run(client.lock('lock'));

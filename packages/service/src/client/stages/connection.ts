@@ -280,7 +280,9 @@ export class ConnectionStage {
     const withdrawal = channel.isConnected === false ? new LinkedController(call.limits.signal) : undefined;
     if (withdrawal !== undefined) sent.handshake = { channel, withdrawal };
     const cancels = request.cancelsOnTimeout === true;
-    if (cancels && request.isLongPoll === true) sent.poll = withdrawal ?? new LinkedController(call.limits.signal);
+    // A subscription's first request may be running a slow query, whose result is still useful after the client has left.
+    const isStartingQuery = request.queryName !== undefined && request.isLongPoll !== true;
+    if (cancels && !isStartingQuery) sent.poll = withdrawal ?? new LinkedController(call.limits.signal);
     const attemptMs = Math.max(attempt.timeoutMs, slowRunFactor * (sent.lastRunMs ?? 0));
     return channel.request(payload, {
       timeoutMs: awaitsNode ? leftMs : Math.min(attemptMs, leftMs),
