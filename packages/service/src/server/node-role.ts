@@ -14,6 +14,8 @@ export function noLeaderError(node: object): NotLeaderError {
  * calling `node.status()` costs more than a write.
  */
 export class NodeRole {
+  /** Increases whenever the node's role, term or leader changes. */
+  changes = 0;
   readonly #node: ClusterNode;
   /** Undefined until the first request, because a server creates the service before its node. */
   #isLeader: boolean | undefined;
@@ -76,6 +78,7 @@ export class NodeRole {
 
   #follow(): boolean {
     this.#node.on('role', ({ role, leaderId }) => {
+      this.changes++;
       this.#isLeader = role === 'leader';
       this.#hasLeader = leaderId !== undefined;
     });

@@ -13,7 +13,10 @@ const parkedMs = 5000;
  */
 const recoveryMs = 5000;
 
-/** The same after each result. A leader steps down right after a slow run, before it has read its successor's messages. */
+/**
+ * How long a subscription stays at a node without a leader after each result, in milliseconds. A leader steps down right
+ * after a slow run, before it has read its successor's messages.
+ */
 const afterResultMs = 250;
 
 /** Maximum polls ended per event-loop iteration. Thousands can end together, and must not delay an election. */
@@ -25,9 +28,12 @@ export interface ServedSubscription {
   unsent?: { readonly answer: Uint8Array | null } | { readonly error: unknown } | undefined;
   /** Ends the wait of the current poll. */
   wake?: () => void;
-  /** Set until the next poll, if that has to start the `node.subscribe`. */
-  follow?: (() => void) | undefined;
-  unsubscribe?: () => void;
+  /** Starts the `node.subscribe`. */
+  follow?: () => () => void;
+  /** Set while the `node.subscribe` runs. */
+  unsubscribe?: (() => void) | undefined;
+  /** `NodeRole.changes` when the latest poll arrived. */
+  roleChanges: number;
   /** Until this time, the subscription stays at a node that is cut off. */
   keptUntil: number;
   /** Set once the node has been cut off for longer than its grace period. */
@@ -54,8 +60,9 @@ export class ServedSubscriptions {
   /** Returns undefined if the server is at capacity. */
   add(isSlow: boolean): ServedSubscription | undefined {
     if (this.#all.size >= (this.#context.options.maxSubscriptions ?? 10_000)) return undefined;
-    const { clock, node } = this.#context;
+    const { clock, node, role } = this.#context;
     const subscription: ServedSubscription = {
+      roleChanges: role.changes,
       keptUntil: isSlow ? clock.now() + recoveryMs : -Infinity,
       endHold: HeldRequests.of(node).hold(() => this.#release(subscription)),
     };
@@ -65,9 +72,15 @@ export class ServedSubscriptions {
 
   /** Passes the outcome of a run to the current or next poll. */
   offer(subscription: ServedSubscription, outcome: ServedSubscription['unsent']): void {
+    const { clock, role } = this.#context;
     subscription.unsent = outcome;
-    subscription.keptUntil = Math.max(subscription.keptUntil, this.#context.clock.now() + afterResultMs);
+    subscription.keptUntil = Math.max(subscription.keptUntil, clock.now() + afterResultMs);
     subscription.wake?.();
+    if (subscription.parked === undefined || subscription.roleChanges === role.changes) return;
+    // A slow run may have caused the election, and made the client leave. Its query would then keep two servers blocked,
+    // so wait for the next poll before running it again.
+    subscription.unsubscribe?.();
+    subscription.unsubscribe = undefined;
   }
 
   #release(subscription: ServedSubscription): void {
@@ -111,6 +124,7 @@ export class ServedSubscriptions {
     this.#parked.delete(cursor);
     subscription.parked?.expiry.cancel();
     subscription.parked = undefined;
+    subscription.roleChanges = this.#context.role.changes;
     return subscription;
   }
 

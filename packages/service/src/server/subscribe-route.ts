@@ -41,7 +41,7 @@ export function subscribeRoute(
     if (!context.role.hearsLeader) throw noLeaderError(context.node);
   }
 
-  function follow(query: unknown, subscription: ServedSubscription, wantsErrors: boolean): void {
+  function follow(query: unknown, subscription: ServedSubscription, wantsErrors: boolean): () => void {
     const onError = (error: unknown): void => subscriptions.offer(subscription, { error });
     const listener = (value: unknown): void => {
       try {
@@ -51,7 +51,7 @@ export function subscribeRoute(
         onError(error);
       }
     };
-    subscription.unsubscribe = node.subscribe!(wrap(query), listener, wantsErrors ? { onError } : undefined);
+    return node.subscribe!(wrap(query), listener, wantsErrors ? { onError } : undefined);
   }
 
   async function perform(body: Uint8Array, options: RouteOptions): Promise<Reply> {
@@ -79,10 +79,7 @@ export function subscribeRoute(
         // `node.subscribe` runs the query again. Do not make the client wait for that, or run it for one that has left.
         if (isSlow) subscription.unsent = { answer: formats.answer.encode(value) };
       } else context.role.checkMember();
-      if (subscription.unsent === undefined) {
-        subscription.follow?.();
-        subscription.follow = undefined;
-      }
+      if (subscription.unsent === undefined) subscription.unsubscribe ??= subscription.follow!();
       await subscriptions.wait(
         subscription,
         Math.min(isNew ? maxWaitMs : request.waitMs, maxWaitMs, timeoutMs),

@@ -103,6 +103,43 @@ describe.each([
       expect(state).toMatchObject({ elections: 0, runs: 4 });
     });
 
+    it.each([
+      ['stops running if its client has left', false],
+      ['continues with the next poll', true],
+    ])('after an election between two polls, %s', async (_, returns) => {
+      const { clock, network, state, done, connected } = await blockingCluster(0, options);
+      const inner = network.connector();
+      let held: (() => void)[] | undefined;
+      const connector = {
+        connect(address: string) {
+          const channel = inner.connect(address);
+          const request: typeof channel.request = async (...sent) => {
+            if (held !== undefined) await new Promise<void>((resolve) => held!.push(resolve));
+            return channel.request(...sent);
+          };
+          return { closed: false, close: () => channel.close(), request };
+        },
+      };
+      const [client, writer] = [await connected({ connector }), await connected()];
+      const seen: number[] = [];
+      client.subscribe(['report', 0], (count) => seen.push(count));
+      await clock.advance(100);
+      held = [];
+      await done(writer.propose(['add', 0]));
+      await done(writer.transferLeadership());
+      await clock.advance(100);
+      state.runs = 0;
+      for (let round = 0; round < 5; round++) {
+        await done(writer.propose(['add', 0]));
+        await clock.advance(100);
+      }
+      if (!returns) return expect(state).toMatchObject({ elections: 1, runs: 1 });
+      for (const release of held) release();
+      held = undefined;
+      await clock.advance(500);
+      expect(seen.at(-1)).toBe(6);
+    });
+
     it('waits at its server if that needs a while to find the next leader', async () => {
       const { clock, network, state, leader, connected } = await blockingCluster(1200, options);
       const first = leader();
