@@ -61,7 +61,7 @@ interface Setting {
   readonly options?: Partial<
     Pick<
       RaftNodeOptions<never, never, never, never>,
-      'retainedEntries' | 'cacheBytes' | 'snapshotThresholdBytes' | 'snapshotThresholdEntries'
+      'maxInflightBytes' | 'retainedEntries' | 'cacheBytes' | 'snapshotThresholdBytes' | 'snapshotThresholdEntries'
     >
   >;
   /** Replaces the pipes. */
@@ -199,6 +199,27 @@ test('a burst fits the queue of a memory network', async () => {
   expect(new Set(await cluster.propose('2', times(300, 1000)))).toEqual(new Set(['done']));
 });
 
+test.each([
+  { maxInflightBytes: undefined, roundTrips: 3 },
+  { maxInflightBytes: 60_000, roundTrips: 2 },
+])(
+  'maxInflightBytes $maxInflightBytes with a queue of 64 KiB sends 110 KB in $roundTrips round trips',
+  async (each) => {
+    const transports = (clock: Clock) => {
+      const network = memoryNetwork({ clock, maxQueuedBytes: 65_536, faults: { delayMs: { min: 50, max: 50 } } });
+      return (nodeId: NodeId) => network.transport({ nodeId });
+    };
+    const cluster = await start({
+      limits: () => ({}),
+      transports,
+      options: { maxInflightBytes: each.maxInflightBytes },
+    });
+    const startedAt = cluster.clock.now();
+    await cluster.propose('1', times(110, 1000));
+    expect(Math.round((cluster.clock.now() - startedAt) / 100)).toBe(each.roundTrips);
+  },
+);
+
 describe('a single large command', () => {
   test.each([
     { id: '1', option: 'maxMessageBytes' },
@@ -238,6 +259,31 @@ describe('a single large command', () => {
     expect(cluster.logged('message_too_large')).toEqual([tooLarge('maxMessageBytes', '3')]);
     await cluster.stop('2');
     expect(await cluster.propose('1', [1])).toEqual(['done']);
+  });
+
+  test('is rejected while the only follower that could take it is down', async () => {
+    const cluster = await start({ limits: on('3') });
+    await cluster.stop('2');
+    await cluster.clock.advance(100);
+    expect(await cluster.propose('1', [LIMIT, 1])).toEqual([tooLarge('maxMessageBytes', '3'), 'done']);
+  });
+
+  test('is dropped by the next leader if a follower restarts with a limit that leaves it no quorum', async () => {
+    let limits = on();
+    const cluster = await start({ limits: (id) => limits(id) });
+    await cluster.stop('2');
+    await cluster.stop('3');
+    limits = on('2', '3');
+    const outcome = cluster
+      .node('1')
+      .propose(new Uint8Array(LIMIT), { timeoutMs: 30_000 })
+      .catch((error) => error.code);
+    await cluster.run('2');
+    await cluster.run('3');
+    await cluster.clock.advance(20_000);
+    expect(await cluster.propose('1', [1])).toEqual(['done']);
+    await cluster.converged(1);
+    expect(await outcome).toBe('RAFT_UNKNOWN_OUTCOME');
   });
 
   test('causes no snapshot if snapshots are turned off, and arrives once the limit is raised', async () => {

@@ -190,10 +190,13 @@ export function stepDownAfterRemoval(state: Leader): void {
   state.messagesNow = lastMessages;
 }
 
+/** Whether the followers can elect a successor without this leader's vote. */
+export const hasQuorumWithoutSelf = (state: Leader): boolean =>
+  quorumValue(state.configuration, (id) => Number(availableFollower(state, id) !== undefined)) > 0;
+
 /** Tells a successor to campaign, because this leader is about to stop. */
 export function nameSuccessor(state: Leader): void {
-  // The successor cannot count on this node's vote.
-  if (quorumValue(state.configuration, (id) => Number(availableFollower(state, id) !== undefined)) === 0) return;
+  if (!hasQuorumWithoutSelf(state)) return;
   const target = immediateSuccessor(state);
   if (target !== undefined) sendTimeoutNow(state, target);
 }

@@ -370,7 +370,7 @@ test("malformed forwarded commands never enter the leader's log", async () => {
 test('a forwarded batch is released when all of its callers give up, even if the response is lost', () => {
   let id = 0;
   const raft = { term: 2, leaderId: '1', forward: () => ++id } as unknown as Raft;
-  const sizes = new SizeLimits(undefined, 'default', '2');
+  const sizes = new SizeLimits({}, 'default', '2');
   const forwarding = new Forwarding(
     { maxMessageBytes: 100, maxInflightBytes: 1000, retryDelayMs: 100, minResponseTimeoutMs: 500, sizes },
     new SessionOrder(),

@@ -23,7 +23,7 @@ function proposed(count: number) {
     isDiskFull: () => false,
     awaitsSnapshot: () => false,
     isConnectingToLeader: () => false,
-    sizes: new SizeLimits(undefined, 'default', '1'),
+    sizes: new SizeLimits({}, 'default', '1'),
     noLeader: () => undefined,
     notLeader() {
       throw new Error('unexpected NotLeaderError: forwarding is enabled');

@@ -1,7 +1,9 @@
 import type { ForwardedCommand, Message } from '../../messages.js';
 import type { LogIndex, NodeId } from '../../types.js';
+import { stepDown } from '../election.js';
 import { needsNoLease } from '../lease.js';
 import type { RaftState } from '../state.js';
+import { hasQuorumWithoutSelf } from '../transfer.js';
 import { stamp } from './cluster-uuid.js';
 import { versionsFor } from './command-version.js';
 
@@ -45,4 +47,14 @@ export function skipEntry(state: RaftState, peer: NodeId, index: LogIndex): void
   if (index <= progress.matchIndex || index > state.log.commitIndex) return;
   progress.skippedIndex = index;
   progress.needSnapshot();
+}
+
+/**
+ * A leader can accept an entry that reaches no quorum, for example if a follower then restarts with a lower limit. Only
+ * another leader can remove that entry. This node would win with its longer log, so it lets the others campaign first.
+ */
+export function abandonEntry(state: RaftState, index: LogIndex): void {
+  if (!state.isLeader() || index <= state.log.commitIndex || !hasQuorumWithoutSelf(state)) return;
+  stepDown(state, `entry ${index} is too large to reach a quorum`);
+  state.electionDeadline += 4 * state.options.electionTimeoutMs.max;
 }

@@ -4,9 +4,11 @@ import { quorumValue } from '../../consensus/quorum.js';
 import type { Raft } from '../../consensus/raft.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { AppendEntries, ForwardedCommand, Message, Propose } from '../../messages.js';
-import type { SendLimits } from '../../transport.js';
+import type { SendLimits, Transport } from '../../transport.js';
 import type { GroupId, NodeId } from '../../types.js';
 import type { ProposalQueue } from './proposal-queue.js';
+
+type LimitedTransport = Pick<Transport, 'sendLimits' | 'isConnecting'>;
 
 /**
  * Fits a node's messages to the limits of its transport. A message that is dropped for its size would be resent forever,
@@ -16,30 +18,36 @@ import type { ProposalQueue } from './proposal-queue.js';
  * single command can be larger, and it is measured exactly.
  */
 export class SizeLimits {
-  /** Maximum bytes in flight to one peer. One more batch still fits in the transport's queue. */
+  /** Maximum bytes in flight to one peer. By default, one more batch still fits in the transport's queue. */
   readonly windowBytes: number;
   /** Maximum bytes of snapshot chunks in flight to one peer. With their headers, they may use a quarter of the queue. */
   readonly snapshotWindowBytes: number;
   readonly #limits: SendLimits | undefined;
+  readonly #transport: LimitedTransport;
   readonly #groupId: GroupId;
   readonly #self: NodeId;
   /** The smallest {@link batchBytes} of any member. Followers that get the same batches share their encoding. */
   #commonBytes = Number.POSITIVE_INFINITY;
   #isStale = true;
 
-  constructor(limits: SendLimits | undefined, groupId: GroupId, self: NodeId) {
+  /** `inflightBytes` is the option `maxInflightBytes`, if the application has set it. */
+  constructor(transport: LimitedTransport, groupId: GroupId, self: NodeId, inflightBytes: number = 0) {
+    const limits = transport.sendLimits;
     const queuedBytes = limits?.maxQueuedBytes ?? Number.POSITIVE_INFINITY;
-    this.windowBytes = queuedBytes / 2;
+    // On a long link, most of the bytes in flight have left the queue, so the application may ask for more.
+    this.windowBytes = Math.max(queuedBytes / 2, inflightBytes);
     this.snapshotWindowBytes = queuedBytes / 5;
     this.#limits = limits;
     this.#groupId = groupId;
     this.#self = self;
+    this.#transport = transport;
   }
 
   /** Maximum bytes of a batch or a snapshot chunk for the peer. */
   batchBytes(peer: NodeId): number {
     const messageBytes = this.#limits?.maxMessageBytes(peer) ?? Number.POSITIVE_INFINITY;
-    return Math.max(1, Math.floor(Math.min(messageBytes, this.windowBytes) / 2));
+    const queuedBytes = this.#limits?.maxQueuedBytes ?? Number.POSITIVE_INFINITY;
+    return Math.max(1, Math.floor(Math.min(messageBytes / 2, queuedBytes / 4)));
   }
 
   /** Call when the membership changes or a peer connects. */
@@ -102,7 +110,8 @@ export class SizeLimits {
     const reachesQuorum = quorumValue(raft.configuration, (id) => {
       const reason = id === this.#self ? undefined : validate(id);
       tooLarge ??= reason;
-      return Number(reason === undefined);
+      // The command would block all later ones until that voter returns, perhaps with a lower limit.
+      return Number(reason === undefined && (id === this.#self || this.#transport.isConnecting?.(id) !== true));
     });
     return reachesQuorum > 0 ? undefined : tooLarge;
   }

@@ -142,7 +142,8 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly maxInflightMessages?: number | undefined;
   /**
    * Maximum bytes of in-flight entries or snapshot chunks per follower.
-   * @defaultValue 16 MiB: saturates a 1 Gbit/s link with a 130 ms round trip.
+   * @defaultValue 16 MiB: saturates a 1 Gbit/s link with a 130 ms round trip. Less if that exceeds half of the transport's
+   * `maxQueuedBytes`.
    */
   readonly maxInflightBytes?: number | undefined;
   /**

@@ -32,6 +32,8 @@ export interface ResolvedOptions {
   readonly isNew: boolean;
   readonly restoreFrom: RaftNodeOptions<never, never, never, never>['restoreFrom'];
   readonly maxEntryBytes: number;
+  /** Only the default of `maxInflightBytes` is lowered to fit the transport. */
+  readonly givenInflightBytes: number | undefined;
   readonly maxPending: number;
   readonly forward: boolean;
   readonly maxSessions: number;
@@ -110,6 +112,7 @@ export function resolveOptions(
     isNew,
     restoreFrom: options.restoreFrom,
     maxEntryBytes: count('maxEntryBytes', options.maxEntryBytes ?? 4 * MiB),
+    givenInflightBytes: options.maxInflightBytes,
     maxPending: count('maxPending', options.maxPending ?? 100_000),
     forward: checkFlag('forward', options.forward, true),
     maxSessions: count('maxSessions', options.maxSessions ?? 10_000),

@@ -78,7 +78,7 @@ export async function snapshotLink(
       clock,
       logger,
       broken,
-      sizes: new SizeLimits(undefined, 'default', '1'),
+      sizes: new SizeLimits({}, 'default', '1'),
       openSnapshot: () => link.open(),
       ensure: ({ reason }) => {
         link.taken.push(reason === 'corruption');
