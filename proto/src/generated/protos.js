@@ -83,8 +83,14 @@ function $isNonZero(value) {
     return typeof value === "object" ? value.low || value.high : value !== 0;
 }
 
+// The setter of protobufjs deletes every other field of the oneof, which takes 3 microseconds for a Response.
 function $defineOneOf(prototype, name, fields) {
-    $Object.defineProperty(prototype, name, { get: $util.oneOfGetter(fields), set: $util.oneOfSetter(fields) });
+    function set(kept) {
+        for (const key of $Object.keys(this))
+            if (key !== kept && fields.includes(key))
+                delete this[key];
+    }
+    $Object.defineProperty(prototype, name, { get: $util.oneOfGetter(fields), set });
 }
 
 const $hasOwn = $Object.hasOwnProperty;
