@@ -10,8 +10,8 @@ describe.each(modes({ alone: 'shared', mixed: 'thread' }))('$name', ({ start }) 
     await using cluster = await start({ stateMachine: new URL('counter-machine.mjs', import.meta.url) });
     let count = 0;
     for (const instance of [cluster.a, cluster.b]) {
-      // The last results together exceed what one response can hold.
-      for (const length of [0, 0, 0, 2 ** 17]) {
+      // The last results together exceed the 32 MiB that the session table keeps.
+      for (const length of [0, 0, 0, 2 ** 20]) {
         const propose = () => appOf(instance).propose(['addPadded', length], { timeoutMs: 60_000 });
         const results = await Promise.all(Array.from({ length: 40 }, propose));
         expect(results.map(Number)).toEqual(results.map(() => ++count));
