@@ -49,6 +49,8 @@ export { checkLevelFields } from './node/options/read-level.js';
 export { checkSettingName } from './node/options/settings.js';
 export { escapeControls } from './util/escape-controls.js';
 export { onErrorOf } from './node/reads/subscription-options.js';
+export type { ServedCommands } from './node/commands/proposal.js';
+export { checkEntrySize } from './node/commands/encode-command.js';
 export type { ServedReadOptions } from './node/reads/reads.js';
 export { OutOfOrderError } from './node/sessions/order.js';
 export type { OrderedPosition } from './node/sessions/order.js';

@@ -1,11 +1,21 @@
 import { type Clock, systemClock } from '../clock.js';
+import type { LogIndex } from '../types.js';
 import { packageVersion } from '../util/package-version.js';
+import type { ProposeOptions } from './api.js';
+import type { ServedCommands } from './commands/proposal.js';
 
 /** What our own packages need from a node beyond its public API. Measurements are in `Instruments`. */
 export interface NodeInternals {
   readonly clock: Clock;
   /** Unlike the node's status, this is false before and during startup. */
   hasStopped(): boolean;
+  /** These two are also in the node's status and settings, which cost more than a write. */
+  appliedIndex(): LogIndex;
+  maxEntryBytes(): number;
+  /** Whether `proposeMany` is the node's own method. An application's replacement may change commands or results. */
+  isOwnMethod(proposeMany: unknown): boolean;
+  /** Like `proposeMany`. */
+  proposeServed(commands: readonly unknown[], options: ProposeOptions, served: ServedCommands): Promise<unknown[]>;
   /** See `Founder.listeningMs`. */
   listeningMs(): number;
   /** Raises `commandVersions.automatic`, at most to `latest`. For a service that needs a version before its first request. */

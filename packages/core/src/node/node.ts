@@ -48,6 +48,7 @@ import { Driver } from './steps/driver.js';
 import { EventEmitter } from './event-emitter.js';
 import { Incidents } from './incidents.js';
 import { LeaderJobs } from './jobs/leader-jobs.js';
+import type { ServedCommands } from './commands/proposal.js';
 import { setInternals } from './internals.js';
 import { membershipControls } from './membership/control.js';
 import { watchSoleFounder } from './founding/sole-founder.js';
@@ -146,6 +147,11 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       listeningMs,
       clock,
       hasStopped,
+      appliedIndex: () => this.#driver?.appliedIndex ?? 0,
+      maxEntryBytes: () => this.#options.maxEntryBytes,
+      isOwnMethod: (method) => method === ownProposeMany,
+      proposeServed: (commands, given, served) =>
+        this.#propose(commands as Command[], given, true, served) as Promise<unknown[]>,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),
       limitAppVersion: traits.versions && ((limit) => this.#limitAppVersion(limit)),
       expectManager: () => void (this.#isManaged = true),
@@ -386,31 +392,45 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return this.#propose(commands, options, true) as Promise<Result[]>;
   }
 
-  #propose(commands: readonly Command[], options: ProposeOptions, wantsArray: boolean): Promise<unknown> {
-    const result = this.#submit(options, wantsArray, () => {
-      const payload = this.#encode(checkList('commands', commands));
+  #propose(
+    commands: readonly Command[],
+    options: ProposeOptions,
+    wantsArray: boolean,
+    served?: ServedCommands,
+  ): Promise<unknown> {
+    const make = (): Payload => {
+      const payload = this.#encode(checkList('commands', commands), served?.encoded);
       return options.session === undefined ? payload : this.#sessionCalls.entryOf(payload, options.session);
-    });
+    };
+    const result = this.#submit(options, wantsArray, make, served?.onProgress);
     this.#instruments.proposed(result);
     return result;
   }
 
   /** `make` builds the entries or throws. It is called only if the node accepts the call. */
-  #submit(given: ProposeOptions, wantsArray: boolean, make: () => Payload): Promise<unknown> {
+  #submit(
+    given: ProposeOptions,
+    wantsArray: boolean,
+    make: () => Payload,
+    onProgress?: ServedCommands['onProgress'],
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const options = checkProposeOptions(given, this.#options.logger);
       const driver = this.#accept(options);
-      driver.proposals.add(make(), options, { resolve, reject, wantsArray });
+      driver.proposals.add(make(), options, { resolve, reject, wantsArray, onProgress });
       driver.steps.schedule();
     });
   }
 
-  #encode(commands: readonly Command[]): Payload {
+  #encode(commands: readonly Command[], given?: ServedCommands['encoded']): Payload {
     const { codec, traits } = this.#lease;
+    const names = traits.commandNames;
+    // Encoding is how `watchNames` notices a wrapper that hides the names.
+    const encoded = given && names?.all.includes(names.of(commands[0])!) === true ? given : undefined;
     return this.#lease.watchNames(
       commands,
       (command) => command,
-      () => encodeCommands(commands, codec, this.#commandVersions, this.#options.maxEntryBytes, traits.commandNames),
+      () => encodeCommands(commands, codec, this.#commandVersions, this.#options.maxEntryBytes, names, encoded),
     );
   }
 
@@ -596,3 +616,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     return this.#events.on(event, listener);
   }
 }
+
+/** Read once, because instrumentation may replace the method on the prototype. */
+// oxlint-disable-next-line typescript/unbound-method -- It is only compared.
+const ownProposeMany = Node.prototype.proposeMany;

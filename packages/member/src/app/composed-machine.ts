@@ -318,7 +318,7 @@ function appContext<Context extends AttachContext>(context: Context): Context {
   };
 }
 
-function marked(bytes: Uint8Array): Uint8Array {
+export function marked(bytes: Uint8Array): Uint8Array {
   const all = new Uint8Array(mark.length + bytes.length);
   all.set(mark);
   all.set(bytes, mark.length);

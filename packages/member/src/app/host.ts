@@ -2,7 +2,7 @@ import type { KvStateMachine } from '@raft/kv';
 import { extendedKvService } from '@raft/kv/internal';
 import { proposeType, readRoute, subscribeRoute } from '@raft/service/internal';
 import type { Hosted } from '../options.js';
-import { AppCall, ComposedMachine } from './composed-machine.js';
+import { AppCall, ComposedMachine, marked } from './composed-machine.js';
 import type { AppMachine } from './composed-machine.js';
 
 /** Adds the application's state machine to the store and its service. */
@@ -15,7 +15,7 @@ export function hostApp(store: KvStateMachine, app: AppMachine, versions?: AppMa
     saveInitialState: () => machine.saveInitialState(),
     serve: (node, options) =>
       extendedKvService(node, options, {
-        commands: { propose: proposeType(formats.command, wrap) },
+        commands: { propose: proposeType(node, formats.command, wrap, marked) },
         routes: (context) => ({
           read: readRoute(context, formats, (query, limits) => node.read(wrap(query), limits)),
           subscribe: subscribeRoute(context, formats, node, wrap),

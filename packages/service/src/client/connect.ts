@@ -33,7 +33,7 @@ import { checkCall, clientOptionNames, type ClientOptions } from './options.js';
 import type { Answer as Response } from './request.js';
 import { protocol, type StateMachineAnswer } from './state-machine-protocol.js';
 import type { Listener } from './subscriptions/subscriber.js';
-import { queryNameOf } from './slow-queries.js';
+import { callNameOf } from './slow-queries.js';
 import { Subscriptions } from './subscriptions/subscriptions.js';
 
 const readOptionNames = [...callOptionNames, 'level'];
@@ -178,10 +178,19 @@ export function connect(options: StateMachineClientOptions<object>): ClusterClie
 }
 
 /**
- * Commands share requests once this many results in a row were small. A server starts all commands of a batch together,
- * whereas it can pace single commands with large results to the speed of the connection.
+ * Commands share requests once this many results in a row were small for their name. A server starts all commands of a
+ * batch together, whereas it can pace single commands with large results to the speed of the connection.
  */
 const smallResultsToBatch = 16;
+
+/** Further names count as one. In a handwritten state machine, the first element of a command may be data. */
+const maxKinds = 256;
+
+/** The commands that have the same name, or all that have none. */
+interface CommandKind {
+  smallResults: number;
+  readonly resultOf: (answer: Response) => unknown;
+}
 
 const proposeTag = 0xaa;
 const commandTag = 0x0a;
@@ -218,7 +227,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
   readonly #subscriptions: Subscriptions;
   #lastWriteIndex: LogIndex = 0;
   #lastWriteHistory: History | undefined;
-  #smallResults = 0;
+  readonly #kinds = new Map<string, CommandKind>();
 
   constructor(dispatcher: Dispatcher<StateMachineAnswer>, codecs: StateMachineCodecs) {
     super(dispatcher);
@@ -235,18 +244,28 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
     try {
       options = checkCall('propose', options, callOptionNames, this.#dispatcher.options.logger);
+      const bytes = this.#formats.command.encode(command);
+      const { smallResults, resultOf } = this.#kindOf(callNameOf(command));
       // Only a command in a session can ask for its result again.
-      const mayShare = this.#smallResults >= smallResultsToBatch && this.#dispatcher.options.sessions;
-      const proposal = new Proposal(this.#formats.command.encode(command), mayShare, this.#resultOf);
-      return this.#dispatcher.submit(proposal, options);
+      const mayShare = smallResults >= smallResultsToBatch && this.#dispatcher.options.sessions;
+      return this.#dispatcher.submit(new Proposal(bytes, mayShare, resultOf), options);
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  readonly #resultOf = (answer: Response): unknown => {
+  #kindOf(name: string): CommandKind {
+    const known = this.#kinds.get(name);
+    if (known !== undefined) return known;
+    if (this.#kinds.size >= maxKinds && name !== '') return this.#kindOf('');
+    const kind: CommandKind = { smallResults: 0, resultOf: (answer) => this.#resultOf(answer, kind) };
+    this.#kinds.set(name, kind);
+    return kind;
+  }
+
+  #resultOf(answer: Response, kind: CommandKind): unknown {
     const { result, index } = answer as StateMachineAnswer & { readonly type: 'propose' };
-    this.#smallResults = (result?.length ?? 0) > maxBatchedResultBytes ? 0 : this.#smallResults + 1;
+    kind.smallResults = (result?.length ?? 0) > maxBatchedResultBytes ? 0 : kind.smallResults + 1;
     // In a new history, indexes may be lower than before.
     if (index > this.#lastWriteIndex || this.#lastWriteHistory?.isCurrent === false) this.#lastWriteIndex = index;
     this.#lastWriteHistory = this.#dispatcher.history.current;
@@ -255,7 +274,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     } catch (error) {
       throw resultLost(error as RaftError);
     }
-  };
+  }
 
   async read(query: unknown, options: ReadOptions = noOptions): Promise<unknown> {
     if (options !== noOptions && isArrayCallback(arguments)) options = noOptions;
@@ -263,7 +282,7 @@ class StateMachineClient extends ClusterClient implements Client<unknown, unknow
     checkLevelFields(options.level);
     const read = { query: this.#formats.query.encode(query), level: readLevelToProto(options.level) ?? null };
     const history = this.#dispatcher.history.ofLevel(options.level);
-    const queryName = queryNameOf(query);
+    const queryName = callNameOf(query);
     const request = { type: 'read', encode: protoRequest({ read }), kind: 'read', history, queryName } as const;
     return this.#formats.answer.decode((await this.#dispatcher.call(request, options)).answer);
   }

@@ -4,12 +4,12 @@ import { decodeBatchResponse } from '../wire/batch.js';
 import type { ErrorResponse } from '../wire/response.js';
 import type { Answer, BatchAnswer, BatchRequest, PreparedRequest, Protocol } from './request.js';
 
-/** The outcome of a command in a batch that was applied, and whose large result the server holds for a retry. */
+/** The outcome of a command in a batch whose result is large or not known yet. The server holds it for a retry. */
 interface HeldResponse extends ErrorResponse {
   readonly heldAt: string;
 }
 
-const resultHeld = new RaftError('RAFT_OVERLOADED', 'the result was too large for its batch', { maybeDone: true });
+const resultHeld = new RaftError('RAFT_OVERLOADED', 'the result was not sent with its batch', { maybeDone: true });
 
 export function isHeld(response: object): response is HeldResponse {
   return 'heldAt' in response;

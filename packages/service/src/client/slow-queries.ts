@@ -18,9 +18,9 @@ interface Suspect {
   run: QueryRun | undefined;
 }
 
-/** Queries with the same name count as one. A handwritten state machine's unnamed queries all count as one. */
-export function queryNameOf(query: unknown): string {
-  return Array.isArray(query) && typeof query[0] === 'string' ? query[0] : '';
+/** The name of a command or query. It is empty for a handwritten state machine's calls that have none. */
+export function callNameOf(call: unknown): string {
+  return Array.isArray(call) && typeof call[0] === 'string' ? call[0] : '';
 }
 
 /**

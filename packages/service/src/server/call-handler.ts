@@ -5,6 +5,7 @@ import { encodeError } from '../wire/response.js';
 import { autopilotRoute } from './autopilot-route.js';
 import { queueCalls, type QueuedCall } from './call-queue.js';
 import type { ServiceContext } from './context.js';
+import type { HeldResult } from './held-results.js';
 import { discarded, ResultWindow, type WindowedCall } from './result-window.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
@@ -13,8 +14,6 @@ interface ReceivedCall extends QueuedCall, WindowedCall {
   readonly request: ParsedRequest<Route> | undefined;
   /** Undefined if the route needs no window, or the transport does not identify its connections. */
   readonly window: ResultWindow<ReceivedCall> | undefined;
-  /** The request is the retry of a command whose result the window holds. */
-  readonly isFetch: boolean;
   isCanceled: boolean;
 }
 
@@ -60,7 +59,7 @@ export function callHandler(
     const window = isOrdered || (isPaced && route?.reread !== undefined) ? windowOf(call) : undefined;
     const session = request?.session;
     const isSingle = isOrdered && route.countOf === undefined;
-    const isFetch = isSingle && session !== undefined && window?.held.has(session) === true;
+    const held = isSingle && session !== undefined ? window?.held.get(session) : undefined;
     const received: ReceivedCall = {
       call,
       request,
@@ -68,8 +67,8 @@ export function callHandler(
       bytes: call.payload.length,
       isUrgent,
       window,
-      isFetch,
-      largeResults: window === undefined || isFetch || !isPaced ? 0 : largeResultsOf(request!, requests),
+      held,
+      slots: window === undefined || held !== undefined || !isPaced ? 0 : slotsOf(request!, requests, window),
       blockedMs: 0,
       isCanceled: false,
     };
@@ -80,7 +79,7 @@ export function callHandler(
     };
     call.oncancel = oncancel;
     // A fetch frees space in the window, so it must not wait for space.
-    if (!isOrdered || isFetch) return enqueue(received);
+    if (!isOrdered || held !== undefined) return enqueue(received);
     window.prune(session);
     if (isPaced) window.admit(received);
     else enqueue(received);
@@ -109,9 +108,8 @@ export function callHandler(
     if (historyId !== undefined) context.history.check(historyId);
     const controller = route.abort && new AbortController();
     const options = { timeoutMs, waitedMs, signal: controller?.signal, session, forward, call, caller };
-    const held = received.isFetch ? window!.held.take(session!) : undefined;
-    const performing = held === undefined ? route.perform(body, options) : undefined;
-    if (held === undefined && !(performing instanceof Promise)) {
+    const performing = received.held ?? route.perform(body, options);
+    if (!(performing instanceof Promise)) {
       call.respond(route.encode(performing));
       return window?.finish(received, undefined);
     }
@@ -148,28 +146,25 @@ export function callHandler(
         fail(error);
       }
     };
-    if (held !== undefined) return window!.send(received, { ...held, isRead: false, wasHeld: true, deliver });
-    (performing as Promise<unknown>).then(
+    performing.then(
       (reply: unknown) => {
         let bytes: number | undefined;
-        let heldBytes = 0;
+        let held: readonly HeldResult[] | undefined;
         try {
+          if (received.held !== undefined) window!.held.delete(session!);
+          held = route.takeHeld?.(reply);
+          if (held !== undefined && !received.isCanceled) window!.hold(received, session!, held, timeoutMs);
           bytes = route.bytesOf?.(reply) ?? 0;
-          if (bytes > shortResponseBytes && route.takeLarge !== undefined) {
-            const large = route.takeLarge(reply);
-            if (!received.isCanceled) window?.hold(received, session!, large, timeoutMs);
-            for (const result of large) heldBytes += result.bytes;
-            bytes -= heldBytes;
-          }
           if (bytes > shortResponseBytes) bytes = route.trim?.(reply) ?? bytes;
           if (bytes <= shortResponseBytes || received.isCanceled) deliver(reply);
           else if (window === undefined || call.whenRoom === undefined)
             context.answers.schedule(call, bytes, deliver.bind(undefined, reply));
-          else window.send(received, { reply, bytes, isRead: route.kind === 'read', wasHeld: false, deliver });
+          else window.send(received, { reply, bytes, isRead: route.kind === 'read', deliver });
         } catch (error) {
           fail(error);
         }
-        window?.finish(received, bytes === undefined ? undefined : bytes + heldBytes);
+        if (held === undefined) window?.finish(received, bytes);
+        else window!.finishBatch(received, received.requests, bytes ?? 0, held);
       },
       (error: unknown) => {
         fail(error);
@@ -193,8 +188,8 @@ export function callHandler(
 }
 
 /** Any other batch counts as one result, because its reply is trimmed. */
-function largeResultsOf(request: ParsedRequest<Route>, commands: number): number {
-  return request.type.takeLarge === undefined ? Number(mayBeLarge(request)) : commands;
+function slotsOf(request: ParsedRequest<Route>, commands: number, window: ResultWindow<ReceivedCall>): number {
+  return request.type.takeHeld === undefined ? Number(mayBeLarge(request)) : window.slotsOfBatch(commands);
 }
 
 function mayBeLarge({ type: route, body }: ParsedRequest<Route>): boolean {

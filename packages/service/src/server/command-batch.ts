@@ -1,15 +1,9 @@
-import { PartialFailureError, type ProposeOptions, RaftError } from '@raft/core';
+import { CommandRejectedError, PartialFailureError, type ProposeOptions, type RaftError } from '@raft/core';
+import { internalsOf, type ServedCommands } from '@raft/core/internal';
 import type { DecodeError } from '@raft/proto';
 import type { ServiceContext } from './context.js';
+import { type Memory, reserveMemory } from './reserve-memory.js';
 import type { RouteOptions } from './route.js';
-
-interface Memory {
-  /**
-   * Reserves memory and returns a function that releases it. Throws {@link RaftError} if the bytes do not fit. A higher
-   * `priority` than the default of 0 may use more memory.
-   */
-  admit(bytes: number, priority?: number): () => void;
-}
 
 /** Where a batch is proposed. */
 export interface CommandTarget<Command, Result, Reply> {
@@ -36,13 +30,22 @@ export interface CommandTarget<Command, Result, Reply> {
 export class CommandBatch<Command, Result, Reply> {
   /** By position. Valid once {@link propose} has resolved, wherever {@link errorAt} is undefined. */
   replies: Reply[] = [];
+  /**
+   * Set if {@link proposeOrSplit} has resolved early. By position, it has the commands that were still running. Each
+   * continues as a batch of one, whose promise does not reject.
+   */
+  running: Map<number, Promise<CommandBatch<Command, Result, Reply>>> | undefined;
   readonly #context: ServiceContext;
   readonly #target: CommandTarget<Command, Result, Reply>;
   readonly #commands: Command[] = [];
   readonly #growthBytes: number[] = [];
+  #encoded: Uint8Array[] | undefined;
   /** By position. Undefined as long as no command has failed, which is the common case. */
   #errors: Map<number, RaftError | DecodeError> | undefined;
   #release: (() => void) | undefined;
+  #resolveEarly: ((batch: this | Promise<this>) => void) | undefined;
+  /** By position: ends a command in {@link running}. */
+  #ends: Map<number, (outcome: PromiseSettledResult<unknown>) => void> | undefined;
 
   constructor(context: ServiceContext, target: CommandTarget<Command, Result, Reply>) {
     this.#context = context;
@@ -57,8 +60,12 @@ export class CommandBatch<Command, Result, Reply> {
     return this.#errors?.get(position);
   }
 
-  /** `growthBytes` is the memory that the command may add. With 0, it is accepted even when memory is full. */
-  add(command: Command, growthBytes: number): void {
+  /**
+   * `growthBytes` is the memory that the command may add. With 0, it is accepted even when memory is full. `encoded` is
+   * what the node's codec would return for the command.
+   */
+  add(command: Command, growthBytes: number, encoded?: Uint8Array): void {
+    if (encoded !== undefined) (this.#encoded ??= [])[this.size] = encoded;
     this.#commands.push(command);
     this.#growthBytes.push(growthBytes);
   }
@@ -87,7 +94,7 @@ export class CommandBatch<Command, Result, Reply> {
     let proposing: Promise<Result[] | void>;
     try {
       proposing = this.#context.propose<Result[] | void>(request, (options) =>
-        isOneCall ? node.proposeMany!(this.#commands, options) : this.#proposeRuns(options),
+        isOneCall ? this.#proposeMany(0, this.size, options) : this.#proposeRuns(options),
       );
     } catch (error) {
       // A follower that does not forward throws synchronously.
@@ -97,16 +104,61 @@ export class CommandBatch<Command, Result, Reply> {
     return proposing.then(
       (results) => {
         this.#release?.();
-        if (results) this.replies = this.#target.repliesOf(results);
-        return this.#reviewed();
+        if (results) this.#succeedRun(0, results);
+        return this.running === undefined ? this.#reviewed() : this;
       },
       (error: unknown) => {
         this.#release?.();
-        if (!(error instanceof PartialFailureError)) throw error;
+        if (!(error instanceof PartialFailureError) && this.running === undefined) throw error;
         this.#failRun(0, this.size, error);
-        return this.#reviewed();
+        return this.running === undefined ? this.#reviewed() : this;
       },
     );
+  }
+
+  /** Like {@link propose}, but resolves as soon as the node pauses between two of the commands. See {@link running}. */
+  proposeOrSplit(request: RouteOptions): Promise<this> {
+    return new Promise((resolve, reject) => {
+      this.#resolveEarly = resolve;
+      (this.propose(request) ?? Promise.resolve(this)).then(resolve, reject);
+    });
+  }
+
+  #proposeMany(start: number, end: number, options: ProposeOptions): Promise<Result[]> {
+    const { node } = this.#target;
+    const commands = end - start === this.size ? this.#commands : this.#commands.slice(start, end);
+    const internals = internalsOf(node);
+    // The key-value store's commands are bytes already, and none of them is slow.
+    // oxlint-disable-next-line typescript/unbound-method -- It is only compared.
+    if (this.#encoded === undefined || !internals?.isOwnMethod(node.proposeMany))
+      return node.proposeMany!(commands, options);
+    const encoded = start === 0 ? this.#encoded : this.#encoded.slice(start);
+    const onProgress: ServedCommands['onProgress'] =
+      this.#resolveEarly && ((outcomes) => this.#progressed(start, outcomes));
+    return internals.proposeServed(commands, options, { encoded, onProgress }) as Promise<Result[]>;
+  }
+
+  #progressed(start: number, outcomes: readonly (PromiseSettledResult<unknown> | undefined)[]): void {
+    // If the session has expired, the client may resend the commands in a new one, but only if it knows that none has run.
+    if (this.running === undefined && !outcomes.some(isApplied)) return;
+    for (const [offset, outcome] of outcomes.entries())
+      if (outcome !== undefined) this.#settle(start + offset, outcome);
+    if (this.running !== undefined) return;
+    this.running = new Map();
+    this.#ends = new Map();
+    for (let position = 0; position < this.size; position++) {
+      if (this.replies[position] !== undefined || this.errorAt(position) !== undefined) continue;
+      const single = new CommandBatch(this.#context, this.#target);
+      single.add(this.#commands[position]!, 0);
+      const ended = new Promise<typeof single>((resolve) => {
+        this.#ends!.set(position, (outcome) => {
+          single.#settle(0, outcome);
+          resolve(single.#reviewed());
+        });
+      });
+      this.running.set(position, ended);
+    }
+    this.#resolveEarly!(this.#reviewed());
   }
 
   #reviewed(): this | Promise<this> {
@@ -114,43 +166,13 @@ export class CommandBatch<Command, Result, Reply> {
   }
 
   #admit(): void {
-    const { memory } = this.#target;
-    if (memory === undefined) return;
-    let totalBytes = 0;
-    for (const bytes of this.#growthBytes) totalBytes += bytes;
-    if (totalBytes === 0) return;
-    try {
-      this.#release = memory.admit(totalBytes);
-    } catch (error) {
-      if (!(error instanceof RaftError)) throw error;
-      this.#admitEach(memory, totalBytes, error);
-    }
-  }
-
-  /** Memory is nearly full, so admit the commands that still fit, as if each had been sent on its own. */
-  #admitEach(memory: Memory, totalBytes: number, totalError: RaftError): void {
-    const releases: (() => void)[] = [];
-    this.#release = () => {
-      for (const release of releases) release();
-    };
-    // Errors are costly to create, so reuse one for every command of the same priority that is at least as large.
-    const smallestRejected = new Map([[0, { bytes: totalBytes, error: totalError }]]);
-    for (const [position, bytes] of this.#growthBytes.entries()) {
-      if (bytes === 0) continue;
-      const priority = this.#target.priorityOf?.(this.#commands[position]!) ?? 0;
-      const rejected = smallestRejected.get(priority);
-      if (rejected !== undefined && bytes >= rejected.bytes) {
-        this.#fail(position, rejected.error);
-        continue;
-      }
-      try {
-        releases.push(memory.admit(bytes, priority));
-      } catch (thrown) {
-        const error = this.#context.changeError(thrown);
-        smallestRejected.set(priority, { bytes, error });
-        this.#fail(position, error);
-      }
-    }
+    const target = this.#target;
+    if (target.memory === undefined) return;
+    this.#release = reserveMemory(target.memory, this.#growthBytes, {
+      priorityAt: (position) => target.priorityOf?.(this.#commands[position]!) ?? 0,
+      errorOf: (thrown) => this.#context.changeError(thrown),
+      reject: (position, error) => this.#fail(position, error),
+    });
   }
 
   /** Not needed in a session, where the node copies each command into its log entry. */
@@ -184,26 +206,46 @@ export class CommandBatch<Command, Result, Reply> {
       const results =
         node.proposeMany === undefined
           ? [await node.propose(this.#commands[start]!, options)]
-          : await node.proposeMany(this.#commands.slice(start, end), options);
-      for (const [offset, reply] of this.#target.repliesOf(results).entries()) this.replies[start + offset] = reply;
+          : await this.#proposeMany(start, end, options);
+      this.#succeedRun(start, results);
     } catch (error) {
       this.#failRun(start, end, error);
     }
   }
 
+  #succeedRun(start: number, results: Result[]): void {
+    if (this.running !== undefined) {
+      for (const [offset, value] of results.entries()) this.#settle(start + offset, { status: 'fulfilled', value });
+    } else if (results.length === this.size) {
+      this.replies = this.#target.repliesOf(results);
+    } else {
+      for (const [offset, reply] of this.#target.repliesOf(results).entries()) this.replies[start + offset] = reply;
+    }
+  }
+
   #failRun(start: number, end: number, error: unknown): void {
-    if (!(error instanceof PartialFailureError)) {
-      const shared = this.#context.changeError(error);
-      for (let at = start; at < end; at++) this.#fail(at, shared);
-      return;
+    if (error instanceof PartialFailureError) {
+      for (const [offset, outcome] of error.outcomes.entries()) this.#settle(start + offset, outcome);
+    } else {
+      const reason = this.#context.changeError(error);
+      for (let at = start; at < end; at++) this.#settle(at, { status: 'rejected', reason });
     }
-    for (const [offset, outcome] of (error as PartialFailureError<Result>).outcomes.entries()) {
-      if (outcome.status === 'rejected') this.#fail(start + offset, this.#context.changeError(outcome.reason));
-      else this.replies[start + offset] = this.#target.repliesOf([outcome.value])[0]!;
-    }
+  }
+
+  /** After a split, the node reports each outcome repeatedly, and only the first report for a running command counts. */
+  #settle(position: number, outcome: PromiseSettledResult<unknown>): void {
+    if (this.#ends !== undefined) {
+      this.#ends.get(position)?.(outcome);
+      this.#ends.delete(position);
+    } else if (outcome.status === 'rejected') this.#fail(position, this.#context.changeError(outcome.reason));
+    else this.replies[position] = this.#target.repliesOf([outcome.value as Result])[0]!;
   }
 
   #fail(position: number, error: RaftError | DecodeError): void {
     (this.#errors ??= new Map()).set(position, error);
   }
+}
+
+function isApplied(outcome: PromiseSettledResult<unknown> | undefined): boolean {
+  return outcome?.status === 'fulfilled' || outcome?.reason instanceof CommandRejectedError;
 }

@@ -14,7 +14,7 @@ import {
 import { encodeError } from '../wire/response.js';
 import { CommandBatch, type CommandTarget } from './command-batch.js';
 import type { ServiceContext } from './context.js';
-import type { LargeResult } from './held-results.js';
+import type { HeldResult } from './held-results.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
 
 /** One type of request that is appended to the log. */
@@ -25,7 +25,7 @@ export interface CommandType<Command> extends Pick<Route, 'tag' | 'isUrgent'> {
    * Validates a request and adds its command to `batch`. `request` is the body with its tag and length, and the body
    * begins at `bodyStart`. Throws {@link RaftError} and {@link DecodeError}.
    */
-  check(request: Uint8Array, bodyStart: number, batch: { add(command: Command, growthBytes: number): void }): void;
+  check(request: Uint8Array, bodyStart: number, batch: Pick<CommandBatch<Command, unknown, unknown>, 'add'>): void;
 }
 
 /** The commands of one state machine, and the encoding of their replies. */
@@ -138,21 +138,25 @@ export function commandRoutes<Command, Result, Reply>(
       if (options.caller === undefined) throw new DecodeError('this transport does not support propose_batch');
       const requests = parseBatch(body, maxProposeBatchCommands);
       if (options.session === undefined) throw new InvalidArgumentError('a propose_batch needs a session');
-      const batch = check(requests);
-      return batch.propose(options) ?? Promise.resolve(batch);
+      return check(requests).proposeOrSplit(options);
     },
     encode: (batch) => encodeBatchResponse(encodeEach(batch, commands, context)),
     bytesOf: (batch) => responseBytes(batch, commands),
-    takeLarge(batch) {
-      const large: LargeResult[] = [];
+    takeHeld(batch) {
+      const held: HeldResult[] = [];
       for (let position = 0; position < batch.size; position++) {
-        const bytes = batch.errorAt(position) === undefined ? commands.bytesOf(batch.replies[position]!) : 0;
-        if (bytes <= maxBatchedResultBytes) continue;
-        const reply: Outcomes<Reply> = { size: 1, replies: [batch.replies[position]!], errorAt: () => undefined };
-        large.push({ position, reply, bytes });
+        let reply: Promise<Outcomes<Reply>> | undefined = batch.running?.get(position);
+        if (reply === undefined) {
+          const own = batch.replies[position]!;
+          if (batch.errorAt(position) !== undefined || commands.bytesOf(own) <= maxBatchedResultBytes) continue;
+          reply = Promise.resolve({ size: 1, replies: [own], errorAt: () => undefined });
+        }
+        held.push({ position, reply, bytes: reply.then((known) => responseBytes(known, commands)) });
         batch.omit(position, resultHeld);
       }
-      return large;
+      // The node's callbacks keep the batch alive, and it must not keep the results that have been fetched.
+      batch.running?.clear();
+      return held;
     },
   };
 

@@ -1,54 +1,61 @@
 import type { Clock } from '@raft/core';
 import type { OrderedPosition } from '@raft/core/internal';
 
-/** A large result that was left out of the response to its batch. */
-export interface LargeResult {
+/** A result that was left out of the response to its batch, because it is large or its command is still running. */
+export interface HeldResult {
   /** The position of the command in its batch. */
   readonly position: number;
-  /** What the route of the single command would have replied. */
-  readonly reply: unknown;
-  readonly bytes: number;
+  /** What the route of the single command would have replied, and its size. Neither promise rejects. */
+  readonly reply: Promise<unknown>;
+  readonly bytes: Promise<number>;
 }
 
-interface HeldResult extends LargeResult {
+interface StoredResult {
+  readonly reply: Promise<unknown>;
   readonly sessionId: number;
   readonly sequence: number;
   readonly expiresAt: number;
+  /** 0 while the command is running. */
+  bytes: number;
 }
 
 /**
- * The large results of one connection's batches, until the client retries their commands one by one. The session table
- * cannot serve these retries, because it keeps fewer bytes than one batch can produce.
+ * The held results of one connection, until the client fetches them. See `README.md`.
  *
  * There is no timer, which would keep the results of a closed connection in memory.
  */
 export class HeldResults {
   bytes = 0;
   readonly #clock: Clock;
-  readonly #results = new Map<string, HeldResult>();
+  readonly #results = new Map<string, StoredResult>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
+  get isEmpty(): boolean {
+    return this.#results.size === 0;
+  }
+
   /** `batch` is the position of the batch's first command. */
-  add(batch: OrderedPosition, results: readonly LargeResult[], timeoutMs: number): void {
-    const expiresAt = this.#clock.now() + timeoutMs;
-    for (const result of results) {
-      const sequence = batch.sequence + result.position;
-      const key = keyOf({ id: batch.id, sequence });
-      this.#delete(key);
-      this.#results.set(key, { ...result, sessionId: batch.id, sequence, expiresAt });
-      this.bytes += result.bytes;
-    }
+  add(batch: OrderedPosition, { position, reply, bytes }: HeldResult, timeoutMs: number): void {
+    const sequence = batch.sequence + position;
+    const key = keyOf({ id: batch.id, sequence });
+    // A retry of the batch has only the results that the session table still knows.
+    if (this.#results.has(key)) return;
+    const stored = { reply, sessionId: batch.id, sequence, expiresAt: this.#clock.now() + timeoutMs, bytes: 0 };
+    this.#results.set(key, stored);
+    void bytes.then((known) => {
+      if (this.#results.get(key) === stored) this.bytes += stored.bytes = known;
+    });
   }
 
-  has(command: OrderedPosition): boolean {
-    return this.bytes > 0 && this.#results.has(keyOf(command));
+  get(command: OrderedPosition): Promise<unknown> | undefined {
+    return this.isEmpty ? undefined : this.#results.get(keyOf(command))?.reply;
   }
 
-  take(command: OrderedPosition): LargeResult | undefined {
-    return this.#delete(keyOf(command));
+  delete(command: OrderedPosition): void {
+    this.#delete(keyOf(command));
   }
 
   /** Drops the results that have expired, and those that a request acknowledges because their calls have ended. */
@@ -60,11 +67,9 @@ export class HeldResults {
     }
   }
 
-  #delete(key: string): HeldResult | undefined {
-    const result = this.#results.get(key);
+  #delete(key: string): void {
+    this.bytes -= this.#results.get(key)?.bytes ?? 0;
     this.#results.delete(key);
-    this.bytes -= result?.bytes ?? 0;
-    return result;
   }
 }
 

@@ -1,4 +1,5 @@
 import { type CallHandler, type RaftError, type RaftNode } from '@raft/core';
+import { internalsOf } from '@raft/core/internal';
 import { resultLost } from '../errors.js';
 import { errorToProto } from '../wire/errors.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
@@ -45,7 +46,7 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
 
   function repliesOf(results: unknown[]): ResponseBody[] {
     // This node has applied the commands, so every state with this index includes them.
-    const index = node.status().appliedIndex;
+    const index = internalsOf(node)?.appliedIndex() ?? node.status().appliedIndex;
     return results.map((result) => {
       try {
         return { propose: { result: formats.result.encode(result), index } };
@@ -58,7 +59,7 @@ export function nodeService(node: ServedNode, options: ServiceOptions = {}): Cal
 
   const { routes, batch } = commandRoutes(context, {
     node,
-    types: { propose: proposeType(formats.command, (command) => command as never) },
+    types: { propose: proposeType(node, formats.command, (command) => command as never) },
     repliesOf,
     encode: encodeResponse,
     bytesOf: (body) => body.propose?.result?.length ?? 0,

@@ -1,6 +1,7 @@
 import type { Call, Clock } from '@raft/core';
 import type { OrderedPosition } from '@raft/core/internal';
-import { HeldResults, type LargeResult } from './held-results.js';
+import { maxBatchedResultBytes } from '../wire/batch.js';
+import { HeldResults, type HeldResult } from './held-results.js';
 import type { ResponseThrottle } from './throttle.js';
 
 const MiB = 1024 * 1024;
@@ -20,8 +21,17 @@ const minExpectedBytes = windowBytes / 128;
 /** The part of the expected size that remains after a smaller result. Large and small results are often mixed. */
 const decay = 3 / 4;
 
-/** The limit on unsent results. Only results of megabytes each can reach it. */
-const maxBytes = 256 * MiB;
+/** The limit on unsent results is 2 MiB for each command that may run. */
+const baseMaxBytes = 256 * MiB;
+
+/**
+ * A busy client needs more than 128 commands in flight, or replication rounds stay small. After each run of this many
+ * small results in batches, it may run another 128 batched commands.
+ */
+const smallResultsToWiden = 1024;
+
+/** A session has at most 1,024 commands in flight. */
+const maxWidth = 8;
 
 /** Passed to `deliver` instead of a result that was discarded. */
 export const discarded: unique symbol = Symbol('discarded');
@@ -29,8 +39,10 @@ export const discarded: unique symbol = Symbol('discarded');
 /** A request's state in the window. */
 export interface WindowedCall {
   readonly call: Call;
-  /** The number of the request's results that may be large. */
-  readonly largeResults: number;
+  /** The number of slots that the request takes: one for each result that may be large, or `slotsOfBatch`. */
+  readonly slots: number;
+  /** Set if the request is the retry of a command whose result is held. */
+  readonly held: Promise<unknown> | undefined;
   /** Milliseconds that the command waited for the window. */
   blockedMs: number;
 }
@@ -39,17 +51,12 @@ interface UnsentResult {
   reply: unknown;
   readonly bytes: number;
   readonly isRead: boolean;
-  /** A held result has already been accepted, so it is not discarded. */
-  readonly wasHeld: boolean;
   readonly deliver: (reply: unknown) => void;
 }
 
 /**
  * Bounds the results that wait for one client's connection, for requests whose result size is known only afterward.
- *
- * A read can run again, so its result is simply discarded if too many are waiting. A command cannot, so the window
- * delays commands instead, in call order, and assumes that their results will be as large as the recent ones. Discarding
- * is the last resort for commands too. Their client retries, and gets the results that the session table still has.
+ * `README.md` explains the rules.
  */
 export class ResultWindow<Request extends WindowedCall> {
   /** These count as unsent. */
@@ -61,9 +68,13 @@ export class ResultWindow<Request extends WindowedCall> {
   readonly #blocked = new Map<Request, number>();
   readonly #unsent = new Map<Request, UnsentResult>();
   #unsentBytes = 0;
-  /** The number of started commands that may have a large result and have none yet. */
+  /** The slots of the commands that have started and have no result yet. */
   #running = 0;
   #expectedBytes = initialExpectedBytes;
+  /** The number of batched commands since the last one with a large result. */
+  #smallResults = 0;
+  /** This never shrinks, because the commands that a wide window has started may still be running. */
+  #maxBytes = baseMaxBytes;
   #isStarting = false;
 
   constructor(clock: Clock, throttle: ResponseThrottle, start: (request: Request) => void) {
@@ -71,6 +82,13 @@ export class ResultWindow<Request extends WindowedCall> {
     this.#clock = clock;
     this.#throttle = throttle;
     this.#start = start;
+  }
+
+  /** The slots of a `propose_batch`. */
+  slotsOfBatch(commands: number): number {
+    const width = Math.min(maxWidth, 1 + Math.floor(this.#smallResults / smallResultsToWiden));
+    this.#maxBytes = Math.max(this.#maxBytes, width * baseMaxBytes);
+    return Math.ceil(commands / width);
   }
 
   /** Starts a command now or later. Call {@link finish} once it has an outcome. */
@@ -81,26 +99,39 @@ export class ResultWindow<Request extends WindowedCall> {
 
   /** `bytes` is the size of the command's results, or undefined if it failed. Call this after {@link send}. */
   finish(command: Request, bytes: number | undefined): void {
-    const count = command.largeResults;
-    if (count === 0) return;
+    const count = command.slots;
     this.#running -= count;
-    if (bytes !== undefined)
+    if (bytes !== undefined && count > 0)
       this.#expectedBytes = Math.floor(Math.max(minExpectedBytes, bytes / count, this.#expectedBytes * decay ** count));
     this.#startBlocked();
   }
 
   /**
-   * Holds all large results of a batch, or none if too many are unsent. Retries then depend on the session table. The
-   * limit does not apply without backpressure, where single commands have none either.
+   * Holds all of the results, or none if too many are unsent. Retries then depend on the session table. The limit does not
+   * apply without backpressure, where single commands have none either.
    */
-  hold({ call }: Request, batch: OrderedPosition, results: readonly LargeResult[], timeoutMs: number): void {
-    const isFull = call.whenRoom !== undefined && this.#unsentBytes + this.held.bytes >= maxBytes;
-    if (!isFull) this.held.add(batch, results, timeoutMs);
+  hold({ call }: Request, batch: OrderedPosition, results: readonly HeldResult[], timeoutMs: number): void {
+    if (call.whenRoom !== undefined && this.#unsentBytes + this.held.bytes >= this.#maxBytes) return;
+    for (const result of results) this.held.add(batch, result, timeoutMs);
+  }
+
+  /** Like {@link finish}, for a `propose_batch` of `commands`. It waits for the results that the response has left out. */
+  finishBatch(batch: Request, commands: number, bytes: number, held: readonly HeldResult[]): void {
+    const finish = (sizes: readonly number[]): void => {
+      const hasLarge = sizes.some((size) => size > maxBatchedResultBytes);
+      this.#smallResults = hasLarge ? 0 : this.#smallResults + commands;
+      this.finish(
+        batch,
+        sizes.reduce((sum, size) => sum + size, bytes),
+      );
+    };
+    if (held.length === 0) finish([]);
+    else void Promise.all(held.map((result) => result.bytes)).then(finish);
   }
 
   /** Call this for each command that arrives, so that results which the client will never fetch do not block it. */
   prune(command: OrderedPosition | undefined): void {
-    if (this.held.bytes === 0) return;
+    if (this.held.isEmpty) return;
     this.held.prune(command);
     this.#startBlocked();
   }
@@ -118,8 +149,9 @@ export class ResultWindow<Request extends WindowedCall> {
       result.deliver(result.reply);
       this.#startBlocked();
     });
-    if (!this.#unsent.has(request) || result.wasHeld) return;
-    if (this.#unsentBytes > (result.isRead ? maxReadBytes : maxBytes)) this.#discard(request, result);
+    // A held result has already been accepted, so it is not discarded.
+    if (!this.#unsent.has(request) || request.held !== undefined) return;
+    if (this.#unsentBytes > (result.isRead ? maxReadBytes : this.#maxBytes)) this.#discard(request, result);
   }
 
   /** Forgets a request that its client has canceled. A command that has started still has to {@link finish}. */
@@ -131,13 +163,13 @@ export class ResultWindow<Request extends WindowedCall> {
   }
 
   /** A batch starts when its last command could, or else when nothing is running. */
-  #fits({ largeResults }: Request): boolean {
-    const ahead = this.#running === 0 ? 0 : this.#running + Math.max(0, largeResults - 1);
+  #fits({ slots }: Request): boolean {
+    const ahead = this.#running === 0 ? 0 : this.#running + Math.max(0, slots - 1);
     return this.#unsentBytes + this.held.bytes + ahead * this.#expectedBytes < windowBytes;
   }
 
   #run(command: Request): void {
-    this.#running += command.largeResults;
+    this.#running += command.slots;
     this.#start(command);
   }
 

@@ -1,7 +1,7 @@
 import type { Call, Caller, CallOptions } from '@raft/core';
 import type { OrderedPosition } from '@raft/core/internal';
 import type { Permission } from './access.js';
-import type { LargeResult } from './held-results.js';
+import type { HeldResult } from './held-results.js';
 
 /** Responses up to this size are encoded immediately. Larger ones are subject to connection backpressure. */
 export const shortResponseBytes = 1024;
@@ -51,8 +51,8 @@ export interface Route<Reply = unknown> extends Permission {
   bytesOf?(reply: Reply): number;
   /** Frees the parts of a large reply that the response will omit, and returns the new size. */
   trim?(reply: Reply): number;
-  /** Removes the large results from the reply to a batch, so that they can be held for their commands' retries. */
-  takeLarge?(reply: Reply): LargeResult[];
+  /** Removes the results that are large or not known yet from the reply to a batch. The client fetches them one by one. */
+  takeHeld?(reply: Reply): HeldResult[];
   /**
    * Repeats a read whose reply was discarded while it waited for the connection. A read with large replies needs this
    * method, unless it waits for the connection before it builds them. Cannot be combined with `abort`.

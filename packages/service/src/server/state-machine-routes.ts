@@ -1,6 +1,7 @@
 import { InvalidArgumentError, RaftError, type ReadLevel, type ReadOptions } from '@raft/core';
-import { isCollection, keptCodeOf, withKeptCode } from '@raft/core/internal';
+import { checkEntrySize, internalsOf, isCollection, keptCodeOf, withKeptCode } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
+import { WireReader } from '@raft/proto/wire';
 import { readLevelFrom } from '../wire/read-level.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import { invalid, type ValueFormat } from '../wire/values.js';
@@ -15,16 +16,47 @@ import type { Route, RouteOptions } from './route.js';
  */
 const maxDepth = 500;
 
-/** The `propose` request. `wrap` turns a valid command into the one that the node takes. */
-export function proposeType<Command>(format: ValueFormat, wrap: (command: unknown) => Command): CommandType<Command> {
+const commandTag = 0x0a;
+
+/**
+ * The `propose` request. `wrap` turns a valid command into the one that the node takes, and `wrapBytes` does the same for
+ * its encoding.
+ *
+ * A log entry that cannot be decoded or that names an unknown command would stop every node, even after a restart. The
+ * command must therefore pass the codec's `encode`, where state machines validate it, and the bytes to be logged must
+ * decode successfully.
+ */
+export function proposeType<Command>(
+  node: object,
+  format: ValueFormat,
+  wrap: (command: unknown) => Command,
+  wrapBytes: (bytes: Uint8Array) => Uint8Array = (bytes) => bytes,
+): CommandType<Command> {
   return {
     tag: 0xaa,
     mayBeLarge: () => true,
     check(request, bodyStart, batch) {
-      const { command } = decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request');
-      batch.add(wrap(validCommand(command, format)), 0);
+      const bytes = commandOf(request, bodyStart);
+      if (!bytes) throw new InvalidArgumentError('the propose request has no command');
+      // The node checks this too, but decoding a huge command first could block it for seconds.
+      checkEntrySize(bytes, internalsOf(node)?.maxEntryBytes() ?? Number.POSITIVE_INFINITY);
+      const command = format.decode(bytes);
+      // A short command cannot be nested deeply.
+      if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
+      const logged = format.encode(command);
+      // The bytes differ only if the client encodes differently from this node.
+      if (logged === null || !isEqual(logged, bytes)) format.decode(logged);
+      batch.add(wrap(command), 0, logged === null ? undefined : wrapBytes(logged));
     },
   };
+}
+
+/** Reads a ProposeRequest, and uses the slower generated code only for an unusual one. Throws {@link DecodeError}. */
+function commandOf(request: Uint8Array, bodyStart: number): Uint8Array | null | undefined {
+  const reader = new WireReader(request, bodyStart);
+  const command = reader.take(commandTag) ? reader.bytes() : undefined;
+  if (reader.done) return command;
+  return decodeMessage(kvV1.ProposeRequest, request.subarray(bodyStart), 'propose request').command;
 }
 
 /** The `read` request. */
@@ -70,22 +102,6 @@ export function rethrowReadError(error: unknown): never {
   const failure = invalid('the query failed', error);
   const code = keptCodeOf(error);
   throw code === undefined ? failure : withKeptCode(failure, code);
-}
-
-/**
- * Decodes and validates a client command, or throws {@link InvalidArgumentError}. A log entry that cannot be decoded or
- * that names an unknown command would stop every node, even after a restart. The command must therefore pass the
- * codec's `encode`, where state machines validate it, and the bytes to be logged must decode successfully.
- */
-function validCommand(bytes: Uint8Array | null | undefined, format: ValueFormat): unknown {
-  if (!bytes) throw new InvalidArgumentError('the propose request has no command');
-  const command = format.decode(bytes);
-  // A short command cannot be nested deeply.
-  if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
-  const logged = format.encode(command);
-  // The bytes differ only if the client encodes differently from this node.
-  if (logged === null || !isEqual(logged, bytes)) format.decode(logged);
-  return command;
 }
 
 function isEqual(a: Uint8Array, b: Uint8Array): boolean {

@@ -8,6 +8,14 @@ import type {
   SnapshotInfo,
 } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
+import {
+  allocatePooled,
+  bytesFieldBytes,
+  varintBytes,
+  varintFieldBytes,
+  writeVarint,
+  writeVarintField,
+} from '@raft/proto/wire';
 import type { ServerStatus } from '../status.js';
 import { checkFrom } from './check.js';
 import { errorFrom, errorToProto } from './errors.js';
@@ -43,7 +51,29 @@ export interface ErrorResponse {
 }
 
 export function encodeResponse(body: ResponseBody): Uint8Array {
+  if (body.propose) return encodeValue(proposeTag, body.propose.result, body.propose.index ?? 0);
+  if (body.read) return encodeValue(readTag, body.read.answer, 0);
   return body.backup?.data ? encodeBackupChunk(body.backup, body.backup.data) : kvV1.Response.encode(body).finish();
+}
+
+const proposeTag = 0xaa;
+const readTag = 0xb2;
+const valueTag = 0x0a;
+const indexTag = 0x10;
+
+/** A ProposeResponse or ReadResponse, with the same bytes as from the generated code, because session tables store them. */
+function encodeValue(tag: number, value: Uint8Array | null | undefined, index: number): Uint8Array {
+  const bodyBytes = (value ? bytesFieldBytes(value.length) : 0) + varintFieldBytes(index);
+  const out = allocatePooled(varintBytes(tag) + varintBytes(bodyBytes) + bodyBytes);
+  let at = writeVarint(out, writeVarint(out, 0, tag), bodyBytes);
+  if (value) {
+    out[at] = valueTag;
+    at = writeVarint(out, at + 1, value.length);
+    out.set(value, at);
+    at += value.length;
+  }
+  writeVarintField(out, at, indexTag, index);
+  return out;
 }
 
 const backupTag = 0x13a;

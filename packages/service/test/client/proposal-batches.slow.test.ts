@@ -7,7 +7,7 @@ import { closedAfterTest, startCluster } from '../support.js';
 
 const counter = defineStateMachine({
   initial: { count: 0 },
-  commands: { add: (state, length: number) => String(++state.count).padEnd(length) },
+  commands: { add: (state, length: number) => String(++state.count).padEnd(length), export: () => ''.padEnd(2000) },
   queries: { count: (state) => state.count },
 });
 
@@ -21,6 +21,7 @@ async function setUp(options: Partial<ClientOptions> = {}) {
     /** The number of commands in each request. */
     sizes: [] as number[],
     isOldServer: false,
+    exportAll: (count: number) => Promise.all(times(count, 0).map(() => client.propose(['export'], patient))),
     breaksBefore: (() => false) as (request: kvV1.Request) => boolean,
     /** Proposes one command per length, and checks that each was applied once and in order. */
     async burst(lengths: number[]): Promise<void> {
@@ -70,6 +71,15 @@ it('sends concurrent commands in batches, but not while results are large', asyn
   await world.burst([2000]);
   await world.burst(times(16, 0));
   expect(world.sizes).toEqual(times(16, 1));
+  await world.burst(times(16, 0));
+  expect(world.sizes).toEqual([16]);
+});
+
+it('decides for each command name whether to send batches', async () => {
+  const world = await setUp();
+  world.sizes = [];
+  await world.exportAll(5);
+  expect(world.sizes).toEqual(times(5, 1));
   await world.burst(times(16, 0));
   expect(world.sizes).toEqual([16]);
 });

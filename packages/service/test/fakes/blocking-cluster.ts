@@ -21,6 +21,7 @@ class EventLoop implements Clock {
   #blockedUntil = 0;
   readonly #timers: (() => void)[] = [];
   readonly #input: (() => void)[] = [];
+  readonly #deferred: (() => void)[] = [];
 
   constructor(time: VirtualClock) {
     this.#time = time;
@@ -44,7 +45,7 @@ class EventLoop implements Clock {
   }
 
   defer(task: () => void): void {
-    this.#time.defer(() => this.#run(this.#timers, task));
+    this.#time.defer(() => this.#run(this.#deferred, task));
   }
 
   wrap(transport: Transport): Transport {
@@ -86,9 +87,9 @@ class EventLoop implements Clock {
     else task();
   }
 
-  /** As in Node.js, timers run before input. */
+  /** As in Node.js, timers run before input, and deferred tasks after it. */
   #resume(): void {
-    const task = this.#isBlocked ? undefined : (this.#timers.shift() ?? this.#input.shift());
+    const task = this.#isBlocked ? undefined : (this.#timers.shift() ?? this.#input.shift() ?? this.#deferred.shift());
     if (task === undefined) return;
     task();
     this.#time.defer(() => this.#resume());

@@ -1,10 +1,11 @@
 import type { Call, Caller } from '@raft/core';
 import { kvV1 } from '@raft/proto';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { nodeService } from '../../src/index.js';
 import { ServiceContext } from '../../src/server/context.js';
 import { encodeBatch, proposeBatchTag } from '../../src/wire/batch.js';
+import { ValueFormat } from '../../src/wire/values.js';
 import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
 
 const MiB = 1024 * 1024;
@@ -157,6 +158,74 @@ it('counts each command of a propose_batch', async () => {
   await mislead();
   for (let sequence = 1; sequence < 1000; sequence += 50) send(proposeBatch(sequence, 50));
   expect(node.proposed).toHaveLength(100 + 100);
+});
+
+describe('after many small results in batches', () => {
+  /** Returns a function that sends batches of 64 commands, and returns how many of them have started. */
+  async function widened(smallResults: number) {
+    const world = setUp(small);
+    let sequence = 1;
+    async function sendBatches(count: number): Promise<number> {
+      const before = world.node.proposed.length;
+      for (let sent = 0; sent < count; sent++, sequence += 64) {
+        world.send(proposeBatch(sequence, 64));
+        await new Promise(setImmediate);
+      }
+      return world.node.proposed.length - before;
+    }
+    await sendBatches(smallResults / 64);
+    return { ...world, sendBatches };
+  }
+
+  it.each([
+    [960, 128],
+    [1024, 256],
+    [7168, 1024],
+    [12_800, 1024],
+  ])('%i of them let %i batched commands run', async (smallResults, running) => {
+    const { node, sendBatches } = await widened(smallResults);
+    node.onPropose = () => new Promise(() => {});
+    expect(await sendBatches(20)).toBe(running);
+  });
+
+  it('single commands are still limited to 128', async () => {
+    const { node, propose } = await widened(7168);
+    node.onPropose = () => new Promise(() => {});
+    propose(1000);
+    expect(node.proposed).toHaveLength(7168 + 128);
+  });
+
+  it('a large result narrows the window again', async () => {
+    const { node, sendBatches } = await widened(7168);
+    node.onPropose = async () => new Uint8Array(2000);
+    await sendBatches(1);
+    node.onPropose = () => new Promise(() => {});
+    expect(await sendBatches(20)).toBeLessThanOrEqual(128);
+  });
+
+  it.each([
+    [2, 16],
+    [4, 8],
+  ])('results of %i MiB are held for %i batches, which is 2 GiB', async (size, heldBatches) => {
+    const { node, send, sendBatches, receiveAll } = await widened(7168);
+    const waiting: ((result: Uint8Array) => void)[] = [];
+    node.onPropose = () => new Promise((resolve) => waiting.push(resolve));
+    await sendBatches(16);
+    const result = new Uint8Array(size * MiB);
+    // The service copies each result, which this test does not need.
+    vi.spyOn(ValueFormat.prototype, 'encode').mockImplementation((value) => value as Uint8Array);
+    while (waiting.length > 0) {
+      for (const resolve of waiting.splice(0, 64)) resolve(result);
+      await settled();
+    }
+    const fetches = Array.from({ length: 16 }, (_, batch) =>
+      send(
+        kvV1.Request.encode({ propose: { command: small }, session: { id: 1, sequence: 7169 + 64 * batch } }).finish(),
+      ),
+    );
+    await receiveAll();
+    expect(fetches.map(outcomeOf)).toEqual([...times(heldBatches, size * MiB), ...times(16 - heldBatches, undefined)]);
+  });
 });
 
 it('holds the large results of a propose_batch for retries, and delays later commands until then', async () => {

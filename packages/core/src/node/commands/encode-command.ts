@@ -12,7 +12,8 @@ const placeholder = new Uint8Array(0);
  * Encodes commands for the log. An invalid command does not fail the others, because a batch may combine the commands
  * of unrelated callers. If it is the only command, its error is thrown.
  *
- * The codec encodes each command once. The same bytes go to the log and to every follower.
+ * The codec encodes each command once. The same bytes go to the log and to every follower. `encoded` has the
+ * bytes of the commands that a service has already encoded.
  */
 export function encodeCommands<Command>(
   commands: readonly Command[],
@@ -20,6 +21,7 @@ export function encodeCommands<Command>(
   commandVersions: CommandVersions<Command> | undefined,
   maxEntryBytes: number,
   commandNames?: CommandNames,
+  encoded?: readonly (Uint8Array | undefined)[],
 ): Payload {
   const data: unknown[] = commands.slice();
   let versions: number[] | undefined;
@@ -29,7 +31,9 @@ export function encodeCommands<Command>(
     const command = data[position] as Command;
     try {
       const version = commandVersionOf(command, commandVersions);
-      data[position] = encodeCommand(command, codec, maxEntryBytes);
+      const bytes = encoded?.[position] ?? encodeCommand(command, codec);
+      checkEntrySize(bytes, maxEntryBytes);
+      data[position] = bytes;
       if (version > 0) (versions ??= data.map(() => 0))[position] = version;
       const name = commandNames?.of(command);
       if (name !== undefined) (names ??= [])[position] = name;
@@ -42,18 +46,17 @@ export function encodeCommands<Command>(
   return { type: EntryType.command, data: data as Uint8Array[], versions, names, invalid };
 }
 
-/** Throws {@link InvalidArgumentError} if the result is not a `Uint8Array` or exceeds `maxEntryBytes`. */
-function encodeCommand<Command>(
-  command: Command,
-  codec: Codec<Command> | undefined,
-  maxEntryBytes: number,
-): Uint8Array {
+/** Throws {@link InvalidArgumentError} if the result is not a `Uint8Array`. */
+function encodeCommand<Command>(command: Command, codec: Codec<Command> | undefined): Uint8Array {
   const data: unknown = codec === undefined ? command : codec.encode(command);
-  if (!isBytes(data)) {
-    throw new InvalidArgumentError(
-      `a command must be a Uint8Array, not ${typeof data}; encode it, or give the state machine a codec`,
-    );
-  }
-  if (data.length <= maxEntryBytes) return data;
-  throw new InvalidArgumentError(`the command is too large: ${data.length} bytes (maxEntryBytes is ${maxEntryBytes})`);
+  if (isBytes(data)) return data;
+  throw new InvalidArgumentError(
+    `a command must be a Uint8Array, not ${typeof data}; encode it, or give the state machine a codec`,
+  );
+}
+
+/** Throws {@link InvalidArgumentError}. */
+export function checkEntrySize({ length }: Uint8Array, maxEntryBytes: number): void {
+  if (length <= maxEntryBytes) return;
+  throw new InvalidArgumentError(`the command is too large: ${length} bytes (maxEntryBytes is ${maxEntryBytes})`);
 }

@@ -109,6 +109,7 @@ export class LoggedProposals {
         else range.settle(outcomes[at]);
       }
       if (range.count > 0) ranges[kept++] = range;
+      range.proposal.reportProgress();
     }
     ranges.splice(kept, seen - kept);
   }

@@ -1,5 +1,6 @@
 import { PartialFailureError, RaftError } from '../../errors.js';
 import type { EntryType, LogIndex } from '../../types.js';
+import { realTime } from '../../util/real-time.js';
 import type { ProposeOptions, SessionPosition } from '../api.js';
 import type { Payload } from '../calls/payload.js';
 import type { PendingCall, TimedCall } from '../calls/pending-calls.js';
@@ -8,6 +9,15 @@ import type { OrderedPosition } from '../sessions/order.js';
 /** Settles the caller's promise: with the array of results for `proposeMany`, and with the only result otherwise. */
 export interface Proposer extends PendingCall<unknown> {
   readonly wantsArray: boolean;
+  readonly onProgress?: ServedCommands['onProgress'];
+}
+
+/** What a service adds to the commands that it proposes for a client. */
+export interface ServedCommands {
+  /** By position: what the node's codec returned when the service validated the command. */
+  readonly encoded?: readonly (Uint8Array | undefined)[] | undefined;
+  /** Called in a microtask whenever the node has applied some of the commands, and others have no outcome yet. */
+  readonly onProgress?: ((outcomes: readonly (PromiseSettledResult<unknown> | undefined)[]) => void) | undefined;
 }
 
 const PENDING = Symbol('pending');
@@ -106,6 +116,14 @@ export class Proposal implements PendingCall<void> {
     if (--this.#pending === 0) this.call.resolve();
   }
 
+  /** Call this after a batch of entries that included some of the commands. */
+  reportProgress(): void {
+    const { onProgress } = this.#proposer;
+    if (onProgress === undefined || this.hasEnded) return;
+    const outcomes = this.#outcomes.map((outcome) => (outcome === PENDING ? undefined : settled(outcome)));
+    realTime.queueMicrotask(() => onProgress(outcomes));
+  }
+
   /** Fails the commands in the range that have no outcome yet. */
   fail(from: number, to: number, error: unknown): void {
     const failure = new Failure(error);
@@ -138,11 +156,13 @@ function errorOf(outcomes: readonly unknown[]): unknown {
   const isShared =
     first instanceof Failure && outcomes.every((each) => each instanceof Failure && isSame(each.error, first.error));
   if (isShared) return first.error;
-  return new PartialFailureError(
-    outcomes.map((each) =>
-      each instanceof Failure ? { status: 'rejected', reason: each.error } : { status: 'fulfilled', value: each },
-    ),
-  );
+  return new PartialFailureError(outcomes.map(settled));
+}
+
+function settled(outcome: unknown): PromiseSettledResult<unknown> {
+  return outcome instanceof Failure
+    ? { status: 'rejected', reason: outcome.error }
+    : { status: 'fulfilled', value: outcome };
 }
 
 /** Whether a caller would learn nothing from one error that the other does not say. */

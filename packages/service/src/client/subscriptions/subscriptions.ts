@@ -2,7 +2,7 @@ import { AbortedError, type RaftError, type SubscribeOptions } from '@raft/core'
 import { checkType, onErrorOf } from '@raft/core/internal';
 import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../dispatcher.js';
-import { queryNameOf } from '../slow-queries.js';
+import { callNameOf } from '../slow-queries.js';
 import type { StateMachineAnswer } from '../state-machine-protocol.js';
 import { type FeedHost, QueryFeed } from './query-feed.js';
 import { StartQueue } from './start-queue.js';
@@ -32,7 +32,7 @@ export class Subscriptions implements FeedHost {
     if (dispatcher.isClosed) throw new AbortedError('cannot subscribe: the client was closed');
     const bytes = this.formats.query.encode(query);
     const key = bytes?.join();
-    const feed = this.#feeds.get(key) ?? new QueryFeed(this, bytes, queryNameOf(query));
+    const feed = this.#feeds.get(key) ?? new QueryFeed(this, bytes, callNameOf(query));
     this.#feeds.set(key, feed);
     let hasEnded = false;
     const subscriber = new Subscriber(listener, onError, logger, () => !hasEnded && !dispatcher.isClosed);
