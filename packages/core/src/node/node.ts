@@ -618,5 +618,4 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
 }
 
 /** Read once, because instrumentation may replace the method on the prototype. */
-// oxlint-disable-next-line typescript/unbound-method -- It is only compared.
 const ownProposeMany = Node.prototype.proposeMany;

@@ -129,7 +129,6 @@ export class CommandBatch<Command, Result, Reply> {
     const commands = end - start === this.size ? this.#commands : this.#commands.slice(start, end);
     const internals = internalsOf(node);
     // The key-value store's commands are bytes already, and none of them is slow.
-    // oxlint-disable-next-line typescript/unbound-method -- It is only compared.
     if (this.#encoded === undefined || !internals?.isOwnMethod(node.proposeMany))
       return node.proposeMany!(commands, options);
     const encoded = start === 0 ? this.#encoded : this.#encoded.slice(start);

@@ -15,8 +15,8 @@ const times = <T>(count: number, value: T): T[] => Array.from({ length: count },
 const patient = { timeoutMs: 60_000 };
 
 /** Nodes in virtual time, and a client whose commands are batched. */
-async function start<Machine extends StateMachine<any, any, any, any>>(
-  machine: () => Machine,
+async function start<Command, Result, Query, Answer>(
+  machine: () => StateMachine<Command, Result, Query, Answer>,
   {
     size = 1,
     options = {},
@@ -54,7 +54,9 @@ async function start<Machine extends StateMachine<any, any, any, any>>(
   const client = connect({ peers: ids, connector: network.connector(), clock, stateMachine: machine(), logger() {} });
   onTestFinished(() => client.close());
   const burst = (commands: unknown[]) =>
-    Promise.all(commands.map((command) => client.propose(command as never, patient).catch((error) => error.code)));
+    Promise.all(
+      commands.map((command) => client.propose(command as never, patient).catch((error): string => error.code)),
+    );
   for (let round = 0; round < 3; round++) await done(burst(times(20, warmUp)));
   return { clock, done, burst, ...members.find(({ node }) => node.status().role === 'leader')! };
 }
@@ -115,7 +117,9 @@ describe('a batch whose commands take 12 ms each', () => {
     const results = burst(times(64, Uint8Array.of(20)));
     await clock.advance(600);
     void node.stop().then(() => transport.close());
-    expect((await done(results)).map((result) => result.length ?? result)).toEqual(times(64, 2 ** 20));
+    expect((await done(results)).map((result) => (typeof result === 'string' ? result : result.length))).toEqual(
+      times(64, 2 ** 20),
+    );
   });
 
   it('keeps the position of each result next to a command that is too large', async () => {
@@ -138,7 +142,7 @@ describe("a client's command", () => {
 
   function watched() {
     const machine = echo();
-    return { machine, encode: vi.spyOn(machine.codec!, 'encode'), decode: vi.spyOn(machine.codec!, 'decode') };
+    return { machine, encode: vi.spyOn(machine.codec, 'encode'), decode: vi.spyOn(machine.codec, 'decode') };
   }
 
   it('is encoded only once by the server', async () => {
@@ -178,7 +182,7 @@ describe("a client's command", () => {
       return asked.response!;
     };
     const id = (await send(kvV1.Request.encode({ openSession: {} }).finish())).openSession!.id!;
-    const commands = Array.from({ length: 20 }, (_, at) => codec!.encode(['echo', at]));
+    const commands = Array.from({ length: 20 }, (_, at) => codec.encode(['echo', at]));
     const requests = commands.map((command, at) => proposal(at === 0 ? 'invalid' : command));
     const session = { id, sequence: 1, firstUnacknowledged: 1 };
     const { batch } = await send(encodeBatch({ timeoutMs: 5000, session }, requests, proposeBatchTag));
