@@ -69,6 +69,8 @@ export function dispatchCalls<Commands, Queries>(
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
   const { commands, queries, commandVersions, trimsArguments = false } = calls;
+  // Many commands return nothing, and every member encodes that for the session. A custom codec still sees each result.
+  const noResult = format.text && format.encode({}, 'result');
   return {
     ...(commandVersions !== undefined && { commandVersions }),
     codec: {
@@ -84,6 +86,7 @@ export function dispatchCalls<Commands, Queries>(
     },
     resultCodec: {
       encode(result) {
+        if (result === undefined && noResult !== undefined) return noResult.slice();
         if (!(result instanceof CommandRejectedError))
           return format.encode(result === undefined ? {} : { result }, 'result');
         const code = keptCodeOf(result);

@@ -36,6 +36,14 @@ test('a plain result is copied without being encoded', () => {
   expect(stringify).not.toHaveBeenCalled();
 });
 
+test('an absent result is not encoded again, and each copy of its bytes is separate', () => {
+  const { resultCodec } = scripted().machine;
+  const stringify = vi.spyOn(JSON, 'stringify');
+  resultCodec!.encode(undefined).fill(0);
+  expect(new TextDecoder().decode(resultCodec!.encode(undefined))).toBe('{}');
+  expect(stringify).not.toHaveBeenCalled();
+});
+
 test('each command has a separate buffer, which a wrapper or a storage backend may use or clone as a whole', () => {
   const commands = [1, 2, 3].map((value) => ['run', value] as const);
   const { data } = encodeCommands(commands, scripted().machine.codec, undefined, Infinity);
