@@ -1,17 +1,54 @@
+import { RowCache } from './row-cache.js';
 import { SortedPages } from './sorted-pages.js';
+
+/** A smaller map is searched quickly, and a process may have thousands of them. */
+const MIN_PAGES_TO_CACHE = 16;
+
+/** Where and when rows were added. They share this object, because another field would add 8 bytes to each row. */
+interface Stamp {
+  /** After a migration, the maps of two versions share rows. */
+  readonly map: symbol;
+  /** The number of scans that had started. */
+  readonly epoch: number;
+}
 
 export interface Row<State> {
   readonly key: string;
   readonly state: State;
-  /** The number of scans that had started when the row was added. */
-  readonly epoch: number;
+  /** Absent unless `put` has added the row. */
+  readonly stamp?: Stamp;
 }
 
-/** Objects in key order. */
+/**
+ * Objects in key order.
+ *
+ * `put` may give a row a new state in place. So `values` and a copy of this map preserve only the keys. To read the states as of
+ * one moment, use `scan`, or stop writing to this map, as a migration does.
+ */
 export class SortedMap<State> extends SortedPages<Row<State>> {
   /** For each open scan, the function that saves a row before it changes. */
   readonly #scans = new Set<(row: Row<State>) => void>();
-  #epoch = 0;
+  #stamp: Stamp = { map: Symbol('map'), epoch: 0 };
+  /** Has only rows that have been read, so a restore or a bulk insert does not pay for it. */
+  #cache: RowCache<Row<State>> | undefined;
+
+  override get(key: string): Row<State> | undefined {
+    const cached = this.#cache?.get(key);
+    if (cached !== undefined) return cached;
+    const row = super.get(key);
+    if (row !== undefined && this.pageCount >= MIN_PAGES_TO_CACHE) (this.#cache ??= new RowCache()).add(row);
+    return row;
+  }
+
+  override add(row: Row<State>): boolean {
+    this.#cache?.delete(row.key);
+    return super.add(row);
+  }
+
+  override delete(key: string): boolean {
+    this.#cache?.delete(key);
+    return super.delete(key);
+  }
 
   /** Like `get`, for a caller that may mutate the state. */
   getForUpdate(key: string): Row<State> | undefined {
@@ -20,9 +57,14 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
     return row;
   }
 
-  /** Adds or replaces a row, and returns true if it is new. An open scan keeps the old one. */
+  /** Adds or replaces a row, and returns true if it is new. An open scan keeps the old one, and so does another map. */
   put(key: string, state: State): boolean {
-    return this.add({ key, state, epoch: this.#epoch });
+    const row: { state: State; readonly stamp?: Stamp } | undefined = this.#cache?.get(key);
+    if (row?.stamp?.map !== this.#stamp.map || this.#scans.size > 0)
+      return this.add({ key, state, stamp: this.#stamp });
+    // This needs no search, and leaves less garbage.
+    row.state = state;
+    return false;
   }
 
   keys(after: string | undefined, limit: number): string[] {
@@ -33,12 +75,13 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
 
   /** Encodes each object as it was at the first `next`. An object that changes before it is reached is encoded early. */
   *scan<Bytes>(encode: (row: Row<State>) => Bytes): Generator<[key: string, bytes: Bytes]> {
-    const epoch = this.#epoch++;
+    const { epoch, map } = this.#stamp;
+    this.#stamp = { map, epoch: epoch + 1 };
     const saved = new Map<Row<State>, Bytes>();
     let reached: string | undefined;
     let failure: { readonly error: unknown } | undefined;
     const save = (row: Row<State>): void => {
-      if (row.epoch > epoch || (reached !== undefined && row.key <= reached) || saved.has(row)) return;
+      if ((row.stamp?.epoch ?? 0) > epoch || (reached !== undefined && row.key <= reached) || saved.has(row)) return;
       try {
         saved.set(row, encode(row));
       } catch (error) {
@@ -64,16 +107,11 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
 /** A row whose state is converted from another row's state on first use. If that throws, so does every later use. */
 export class LazyRow<State> implements Row<State> {
   readonly key: string;
-  readonly epoch: number = 0;
   #source: { readonly state: unknown } | undefined;
   readonly #load: (source: unknown, key: string) => State;
   #state: State | undefined;
 
-  constructor(
-    source: Omit<Row<unknown>, 'epoch'>,
-    load: (source: unknown, key: string) => State,
-    key: string = source.key,
-  ) {
+  constructor(source: Row<unknown>, load: (source: unknown, key: string) => State, key: string = source.key) {
     this.key = key;
     this.#source = source;
     this.#load = load;

@@ -19,7 +19,7 @@ export class SortedPages<Item extends Keyed> {
   /** For each page but the first, a key that separates it from the previous one. Searching these touches little memory. */
   #bounds: string[] = [];
 
-  /** Takes the items in key order. Later changes to either collection do not affect the other. */
+  /** Takes the items in key order. Adding or deleting items in either collection does not affect the other. */
   constructor(items: readonly Item[] | SortedPages<Item> = []) {
     if (items instanceof SortedPages) {
       items.#pages = items.#pages.map(shared);
@@ -40,6 +40,10 @@ export class SortedPages<Item extends Keyed> {
     result.#pages = source.#pages.map((page) => lazily(page, convert));
     result.#bounds = source.#bounds;
     return result;
+  }
+
+  protected get pageCount(): number {
+    return this.#pages.length;
   }
 
   get(key: string): Item | undefined {
@@ -96,7 +100,7 @@ export class SortedPages<Item extends Keyed> {
     }
   }
 
-  /** All items as they are at this call. */
+  /** The items that exist at this call. */
   values(): Generator<Item> {
     return new SortedPages(this).range('', undefined);
   }
