@@ -74,6 +74,12 @@ function copyTree<Value>(value: Value): Value {
   if (Array.isArray(value)) return value.map(copyTree) as Value;
   // Spreading keeps `__proto__` as an own property, so the assignment below sets that and not the prototype.
   const copy = { ...value } as Record<string, unknown>;
-  for (const key in copy) if (isObject(copy[key]) && Object.hasOwn(copy, key)) copy[key] = copyTree(copy[key]);
-  return (Object.getPrototypeOf(value) === null ? Object.setPrototypeOf(copy, null) : copy) as Value;
+  for (const key in copy) {
+    const child = copy[key];
+    // V8 removes this form of the test inside of `for in`, but not `Object.hasOwn`.
+    if (isObject(child) && Object.prototype.hasOwnProperty.call(copy, key)) copy[key] = copyTree(child);
+  }
+  // `instanceof` is several times as fast as `getPrototypeOf`.
+  const hasPrototype = value instanceof Object || Object.getPrototypeOf(value) !== null;
+  return (hasPrototype ? copy : Object.setPrototypeOf(copy, null)) as Value;
 }
