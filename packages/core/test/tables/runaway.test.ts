@@ -89,6 +89,17 @@ test.each([
   expect([t.versions(), await read((db) => db.b.get('x'))]).toEqual([[2], { n: 2 }]);
 });
 
+test('a list near the end of the stack does not migrate a row wrongly', async () => {
+  const tables = { b: table() };
+  const previous = scripted({ tables });
+  await start(previous);
+  await write((db) => db.b.set('x', { n: 1 }));
+  const b = (old: Row) => ({ n: orElse(() => deep(old.n) + 1, -1) });
+  await t.deploy(scripted({ version: 2, previous, tables, migrate: { b } }));
+  expect(await write((db) => atEachDepth(() => db.b.list({ limit: 1 })))).toEqual([OVERFLOW]);
+  expect(await read((db) => db.b.get('x'))).toEqual({ n: 2 });
+});
+
 test('a command that recurses without end is rejected, and changes nothing', async () => {
   await start(scripted({ tables: { a: table<Row>().index('n', (row: Row) => [row.n]) } }));
   await write((db) => db.a.set('x', { n: 1 }));

@@ -12,6 +12,8 @@ export interface Draft {
   row: object | undefined;
   /** The copy that the application has. */
   view: object | undefined;
+  /** An earlier draft with the same key, in another table. */
+  readonly sameKey: Draft | undefined;
 }
 
 interface Order {

@@ -8,7 +8,7 @@ import { IndexEntries } from './index-entries.js';
 import { firstPartOf, justAfter, keyIn } from './positions.js';
 import { boundsOf, scopeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, nameOf } from '../keyed/row-ids.js';
+import { idOf, keyOf, nameOf } from '../keyed/row-ids.js';
 import type { IndexSchema, Schema, TableSchema } from './schema.js';
 import { requireStackSpace } from './stack.js';
 
@@ -22,8 +22,8 @@ export type Rows = SortedMap<object | undefined>;
 export interface Listed {
   readonly position: string;
   readonly id: string;
-  /** The stored row, if the list has had to read it. */
-  readonly stored?: object | undefined;
+  /** Absent for a row that the command has changed. The list has checked that the stack has space to migrate it. */
+  readonly row?: Row<object | undefined> | undefined;
 }
 
 /** A change that can no longer fail. `positions` has the new row's position in each index of its table. */
@@ -49,6 +49,11 @@ export interface Build {
 
 /** Limits the size of a status, and the number of time series. */
 const MAX_REPORTED_TABLES = 1000;
+
+/** A `get` migrates ahead once its call has used this share of the table, and for at most this many rows and this long. */
+const AHEAD_SHARE = 1 / 8;
+const AHEAD_ROWS = 16;
+const AHEAD_MS = 0.05;
 
 type Pace = () => Promise<void> | undefined;
 
@@ -133,30 +138,59 @@ export class IndexedRows {
     return indexes;
   }
 
-  /** Throws if the row still has to be migrated, and that fails. */
-  get(id: string): object | undefined {
-    return stateOf(this.rows.get(id));
+  /** Throws if the row still has to be migrated, and that fails. `usedKeys` is how many keys the call has used so far. */
+  get(table: TableSchema, id: string, usedKeys: number): object | undefined {
+    const row = this.rows.get(id);
+    if (!needsMigration(row)) return row?.state;
+    requireStackSpace();
+    if (usedKeys >= Math.max(AHEAD_ROWS, AHEAD_SHARE * this.#sizes.get(table.name)!)) this.#migrateAhead(table, id);
+    return row!.state;
+  }
+
+  /**
+   * Checking the stack takes longer than migrating a small row, and each `get` may be at another depth. A call that has read much
+   * of a table will probably read more, so one check also covers the next rows. A slow migration gains nothing, and stops after one.
+   */
+  #migrateAhead(table: TableSchema, id: string): void {
+    const clock = this.#owner.hosts.first?.clock;
+    if (clock === undefined) return;
+    const end = clock.now() + AHEAD_MS;
+    let count = 0;
+    try {
+      for (const row of this.rows.range(id, boundsOf(table).high)) {
+        void row.state;
+        if (++count === AHEAD_ROWS || clock.now() > end) return;
+      }
+    } catch {
+      // The row stays unmigrated, so only a call that reads it fails.
+    }
   }
 
   /** Returns one more row than the limit, if there is one. The index must be finished. */
-  list(table: TableSchema, { high, index, limit, low, reverse }: Range, isSkipped: (id: string) => boolean): Listed[] {
+  list(table: TableSchema, { high, index, limit, low, reverse }: Range, isSkipped: (key: string) => boolean): Listed[] {
     const found: Listed[] = [];
     const outdated: string[] = [];
     const entries = index && this.#indexes.get(index)!;
+    // All rows are read at about the same depth, so one check covers them.
+    let hasStackSpace = false;
     for (const entry of (entries ?? this.rows).range(low, high, reverse)) {
       const position = typeof entry === 'string' ? entry : entry.key;
-      const id = entries ? idOf(table.name, keyIn(position)) : position;
-      if (isSkipped(id)) continue;
-      const row = index && this.rows.get(id);
-      const stored = stateOf(row);
-      if (index !== undefined && !this.#isAt(position, index, id, stored)) {
+      const key = entries ? keyIn(position) : keyOf(position);
+      if (isSkipped(key)) continue;
+      const row = typeof entry === 'string' ? this.rows.get(idOf(table.name, key)) : entry;
+      // The row's own key is the same id, but V8 may store a part of a position with two bytes per character.
+      const id = row?.key ?? idOf(table.name, key);
+      if (!hasStackSpace && needsMigration(row)) {
+        requireStackSpace();
+        hasStackSpace = true;
+      }
+      if (index !== undefined && !this.#isAt(position, index, id, row?.state)) {
         requireStackSpace();
         this.#reportUnstable(index, id);
         outdated.push(position);
         continue;
       }
-      // The row's own key equals `id`, but V8 may store a part of a position with two bytes per character.
-      if (found.push({ position, id: row?.key ?? id, stored }) > limit) break;
+      if (found.push({ position, id, row }) > limit) break;
     }
     for (const position of outdated) entries!.delete(position);
     return found;
@@ -341,7 +375,4 @@ export class IndexedRows {
   }
 }
 
-function stateOf(row: Row<object | undefined> | undefined): object | undefined {
-  if (row instanceof LazyRow && !row.isLoaded) requireStackSpace();
-  return row?.state;
-}
+const needsMigration = (row: Row<unknown> | undefined): boolean => row instanceof LazyRow && !row.isLoaded;

@@ -8,7 +8,7 @@
 /** 128 KiB, about an eighth of the default stack of Node.js. */
 const RESERVE: readonly unknown[] = Array.from({ length: 16_384 });
 
-/** Throws the engine's stack overflow error if the stack is nearly full. Takes a few microseconds. */
+/** Throws the engine's stack overflow error if the stack is nearly full. Takes several times as long as migrating a small row. */
 export function requireStackSpace(): void {
   Reflect.apply(ignore, undefined, RESERVE);
 }

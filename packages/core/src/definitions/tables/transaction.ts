@@ -47,7 +47,10 @@ export class Transaction {
   neededBuild: Build | undefined;
   readonly #source: IndexedRows;
   readonly #options: TransactionOptions;
-  readonly #drafts = new Map<string, Draft>();
+  /** In the order of their first use, which decides which of several invalid rows is reported. */
+  readonly #drafts: Draft[] = [];
+  /** By key and not by id, because building an id takes several times as long as the rest of a repeated `get`. */
+  readonly #lastDraftByKey = new Map<string, Draft>();
   #overlays: Map<TableSchema, Overlay> | undefined;
   readonly #lostChanges: LostChanges | undefined;
   #rechecks = 0;
@@ -87,7 +90,7 @@ export class Transaction {
   prepare(): Write[] {
     const { schema } = this.#source;
     const writes: Write[] = [];
-    for (const draft of this.#drafts.values()) {
+    for (const draft of this.#drafts) {
       this.#refresh(draft);
       const { id, row, stored, table } = draft;
       if (row === stored || schema.rows.isUnchanged(stored, row)) continue;
@@ -98,7 +101,7 @@ export class Transaction {
 
   /** Returns a row that lacks a change which the command has made to another object. Call it after `prepare`. */
   findLostChange(): string | undefined {
-    return this.#lostChanges?.find(this.#drafts.values());
+    return this.#lostChanges?.find(this.#drafts);
   }
 
   #countUses(uses: number): void {
@@ -109,18 +112,26 @@ export class Transaction {
   #draftOf(table: TableSchema, key: unknown): Draft {
     this.#countUses(1);
     if (typeof key !== 'string') throw wrongType(`key of ${table.name}`, 'a string', key);
-    return this.#draftById(table, idOf(table.name, key));
+    return this.#findDraft(table, key) ?? this.#addDraft(table, key, idOf(table.name, key));
   }
 
-  /** `known` is the stored row, if a list has just read it. */
-  #draftById(table: TableSchema, id: string, known?: object): Draft {
-    let draft = this.#drafts.get(id);
-    if (draft !== undefined) return draft;
-    if (this.#drafts.size === MAX_ROWS)
+  #findDraft(table: TableSchema, key: string): Draft | undefined {
+    let draft = this.#lastDraftByKey.get(key);
+    while (draft !== undefined && draft.table !== table) draft = draft.sameKey;
+    return draft;
+  }
+
+  #addDraft(table: TableSchema, key: string, id: string, listed?: Listed['row']): Draft {
+    if (this.#drafts.length === MAX_ROWS)
       throw new InvalidArgumentError(`a call cannot use more than ${MAX_ROWS} rows; split the work into several calls`);
     this.#options.reads?.scopes.push(id);
-    const stored = known ?? this.#onStored(() => this.#source.get(id));
-    this.#drafts.set(id, (draft = { table, id, stored, row: stored, view: undefined }));
+    const stored = this.#onStored(() =>
+      listed === undefined ? this.#source.get(table, id, this.#drafts.length) : listed.state,
+    );
+    const draft = { table, id, stored, row: stored, view: undefined, sameKey: this.#lastDraftByKey.get(key) };
+    // In this order, a stack overflow cannot leave a draft that the command finds, but `prepare` does not.
+    this.#drafts.push(draft);
+    this.#lastDraftByKey.set(key, draft);
     return draft;
   }
 
@@ -182,9 +193,10 @@ export class Transaction {
     if (reverse) this.#options.reads?.ranges.push({ scope, low: end ?? low, high });
     else this.#options.reads?.ranges.push({ scope, low, high: end === undefined ? high : justAfter(end) });
     this.#countUses(Math.min(found.length, limit));
-    const items = found
-      .slice(0, limit)
-      .map(({ id, stored }) => ({ key: keyOf(id), row: this.#view(this.#draftById(table, id, stored)) }));
+    const items = found.slice(0, limit).map(({ id, row }) => {
+      const key = keyOf(id);
+      return { key, row: this.#view(this.#findDraft(table, key) ?? this.#addDraft(table, key, id, row)) };
+    });
     return end === undefined ? { items } : { items, next: encodeCursor(order, found[limit - 1]!.position) };
   }
 
@@ -198,8 +210,8 @@ export class Transaction {
     }
     return this.#onStored(() => {
       if (build !== undefined) this.#source.finish(build);
-      return this.#source.list(table, range, (id) => {
-        const draft = this.#drafts.get(id);
+      return this.#source.list(table, range, (key) => {
+        const draft = this.#findDraft(table, key);
         const isChanged = draft?.row !== draft?.stored;
         if (isChanged) this.#rechecks++;
         return isChanged;
@@ -211,7 +223,7 @@ export class Transaction {
     let overlay = this.#overlays?.get(table);
     if (overlay === undefined) {
       (this.#overlays ??= new Map()).set(table, (overlay = new Overlay()));
-      for (const draft of this.#drafts.values()) if (draft.table === table) overlay.update(draft);
+      for (const draft of this.#drafts) if (draft.table === table) overlay.update(draft);
     }
     // A change in place cannot move a row in key order.
     const held = range.index === undefined ? undefined : overlay.held;
