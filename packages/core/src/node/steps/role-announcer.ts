@@ -11,7 +11,7 @@ interface AnnouncerHost {
   status(): NodeStatus;
 }
 
-/** Reports role changes in the log and as `role` events, and warns if a blocked event loop has cost the leadership. */
+/** Reports role changes in the log and as `role` events, and warns if a blocked event loop has cost the node its leadership. */
 export class RoleAnnouncer {
   readonly #raft: Raft;
   readonly #host: AnnouncerHost;
