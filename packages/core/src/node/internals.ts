@@ -12,9 +12,9 @@ export interface NodeInternals {
   /** These two are also in the node's status and settings, which cost more than a write. */
   appliedIndex(): LogIndex;
   maxEntryBytes(): number;
-  /** Whether `proposeMany` is the node's own method. An application's replacement may change commands or results. */
-  isOwnMethod(proposeMany: unknown): boolean;
-  /** Like `proposeMany`. */
+  /** Whether these are still the node's own method and its state machine's codec. An application may replace either. */
+  isUnwrapped(proposeMany: unknown, codec: unknown): boolean;
+  /** Like `proposeMany`, for a node that {@link isUnwrapped}. */
   proposeServed(commands: readonly unknown[], options: ProposeOptions, served: ServedCommands): Promise<unknown[]>;
   /** See `Founder.listeningMs`. */
   listeningMs(): number;

@@ -149,7 +149,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       hasStopped,
       appliedIndex: () => this.#driver?.appliedIndex ?? 0,
       maxEntryBytes: () => this.#options.maxEntryBytes,
-      isOwnMethod: (method) => method === ownProposeMany,
+      isUnwrapped: (method, used) => method === ownProposeMany && used === options.stateMachine.codec,
       proposeServed: (commands, given, served) =>
         this.#propose(commands as Command[], given, true, served) as Promise<unknown[]>,
       raiseAutomaticVersion: (version) => this.#raiseAutomaticVersion(version),

@@ -62,7 +62,7 @@ export class CommandBatch<Command, Result, Reply> {
 
   /**
    * `growthBytes` is the memory that the command may add. With 0, it is accepted even when memory is full. `encoded` is
-   * what the node's codec would return for the command.
+   * what the node's codec would return for the command. Only a batch that has it can be split.
    */
   add(command: Command, growthBytes: number, encoded?: Uint8Array): void {
     if (encoded !== undefined) (this.#encoded ??= [])[this.size] = encoded;
@@ -127,14 +127,11 @@ export class CommandBatch<Command, Result, Reply> {
   #proposeMany(start: number, end: number, options: ProposeOptions): Promise<Result[]> {
     const { node } = this.#target;
     const commands = end - start === this.size ? this.#commands : this.#commands.slice(start, end);
-    const internals = internalsOf(node);
-    // The key-value store's commands are bytes already, and none of them is slow.
-    if (this.#encoded === undefined || !internals?.isOwnMethod(node.proposeMany))
-      return node.proposeMany!(commands, options);
+    if (this.#encoded === undefined) return node.proposeMany!(commands, options);
     const encoded = start === 0 ? this.#encoded : this.#encoded.slice(start);
     const onProgress: ServedCommands['onProgress'] =
       this.#resolveEarly && ((outcomes) => this.#progressed(start, outcomes));
-    return internals.proposeServed(commands, options, { encoded, onProgress }) as Promise<Result[]>;
+    return internalsOf(node)!.proposeServed(commands, options, { encoded, onProgress }) as Promise<Result[]>;
   }
 
   #progressed(start: number, outcomes: readonly (PromiseSettledResult<unknown> | undefined)[]): void {

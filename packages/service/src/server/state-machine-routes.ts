@@ -27,26 +27,30 @@ const commandTag = 0x0a;
  * decode successfully.
  */
 export function proposeType<Command>(
-  node: object,
+  node: { readonly proposeMany?: unknown; readonly codecs?: { readonly codec?: unknown } },
   format: ValueFormat,
   wrap: (command: unknown) => Command,
   wrapBytes: (bytes: Uint8Array) => Uint8Array = (bytes) => bytes,
 ): CommandType<Command> {
+  const codec = node.codecs?.codec;
   return {
     tag: 0xaa,
     mayBeLarge: () => true,
     check(request, bodyStart, batch) {
       const bytes = commandOf(request, bodyStart);
       if (!bytes) throw new InvalidArgumentError('the propose request has no command');
+      const internals = internalsOf(node);
+      // Otherwise, the log may get other bytes than these.
+      const isUnwrapped = internals?.isUnwrapped(node.proposeMany, codec) === true;
       // The node checks this too, but decoding a huge command first could block it for seconds.
-      checkEntrySize(bytes, internalsOf(node)?.maxEntryBytes() ?? Number.POSITIVE_INFINITY);
+      if (isUnwrapped) checkEntrySize(bytes, internals.maxEntryBytes());
       const command = format.decode(bytes);
       // A short command cannot be nested deeply.
       if (bytes.length > maxDepth) checkDepth(command, 0, new Set());
       const logged = format.encode(command);
       // The bytes differ only if the client encodes differently from this node.
       if (logged === null || !isEqual(logged, bytes)) format.decode(logged);
-      batch.add(wrap(command), 0, logged === null ? undefined : wrapBytes(logged));
+      batch.add(wrap(command), 0, isUnwrapped && logged !== null ? wrapBytes(logged) : undefined);
     },
   };
 }

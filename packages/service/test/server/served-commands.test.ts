@@ -210,6 +210,20 @@ describe("a client's command", () => {
   });
 });
 
+it("logs a client's command with the codec that the application has put in place of the original", async () => {
+  const echo = defineStateMachine({ initial: {}, commands: { echo: (_, value: unknown) => value }, queries: {} });
+  const machine = echo();
+  const machines = [machine, echo()];
+  const { burst, done } = await start(() => machines.shift()!, { warmUp: ['echo', 0] });
+  const { codec } = machine;
+  const replacement: typeof codec = {
+    encode: (command) => codec.encode(command).toReversed(),
+    decode: (bytes) => codec.decode(new Uint8Array(bytes).toReversed()),
+  };
+  Object.assign(machine, { codec: replacement });
+  expect(await done(burst(times(3, ['echo', 1])))).toEqual(times(3, 1));
+});
+
 it.each([null, 0, 1, 127, 128, 20_000])('encodes a result of %s bytes like the generated code', (length) => {
   const bytes = length === null ? null : new Uint8Array(length).fill(7);
   const bodies = [
