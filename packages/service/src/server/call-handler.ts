@@ -62,6 +62,7 @@ export function callHandler(
     const held = isSingle && session !== undefined ? window?.held.get(session) : undefined;
     const received: ReceivedCall = {
       call,
+      session,
       request,
       requests,
       bytes: call.payload.length,
@@ -70,6 +71,7 @@ export function callHandler(
       held,
       slots: window === undefined || held !== undefined || !isPaced ? 0 : slotsOf(request!, requests, window),
       blockedMs: 0,
+      startedAt: 0,
       isCanceled: false,
     };
     if (window === undefined) return enqueue(received);
@@ -78,10 +80,9 @@ export function callHandler(
       window.cancel(received);
     };
     call.oncancel = oncancel;
+    if (isOrdered) window.prune(session);
     // A fetch frees space in the window, so it must not wait for space.
-    if (!isOrdered || held !== undefined) return enqueue(received);
-    window.prune(session);
-    if (isPaced) window.admit(received);
+    if (isOrdered && isPaced && held === undefined) window.admit(received);
     else enqueue(received);
   }
 

@@ -28,6 +28,8 @@ export class HeldResults {
   bytes = 0;
   readonly #clock: Clock;
   readonly #results = new Map<string, StoredResult>();
+  /** The highest position that has been held in the latest session. */
+  #last = { id: 0, sequence: 0 };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -45,6 +47,7 @@ export class HeldResults {
     if (this.#results.has(key)) return;
     const stored = { reply, sessionId: batch.id, sequence, expiresAt: this.#clock.now() + timeoutMs, bytes: 0 };
     this.#results.set(key, stored);
+    if (batch.id !== this.#last.id || sequence > this.#last.sequence) this.#last = { id: batch.id, sequence };
     void bytes.then((known) => {
       if (this.#results.get(key) === stored) this.bytes += stored.bytes = known;
     });
@@ -52,6 +55,11 @@ export class HeldResults {
 
   get(command: OrderedPosition): Promise<unknown> | undefined {
     return this.isEmpty ? undefined : this.#results.get(keyOf(command))?.reply;
+  }
+
+  /** Whether results are held, and the command comes before one of them, or before one that has been fetched. */
+  follows(command: OrderedPosition | undefined): boolean {
+    return !this.isEmpty && command?.id === this.#last.id && command.sequence < this.#last.sequence;
   }
 
   delete(command: OrderedPosition): void {

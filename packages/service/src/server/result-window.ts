@@ -3,6 +3,7 @@ import type { OrderedPosition } from '@raft/core/internal';
 import { maxBatchedResultBytes } from '../wire/batch.js';
 import { HeldResults, type HeldResult } from './held-results.js';
 import type { ResponseThrottle } from './throttle.js';
+import { WindowWidth } from './window-width.js';
 
 const MiB = 1024 * 1024;
 
@@ -15,8 +16,9 @@ const maxReadBytes = windowBytes / 2;
 /** A new client can start 16 commands before the size of any result is known. */
 const initialExpectedBytes = windowBytes / 16;
 
-/** Small results say nothing certain about the next ones, so at most 128 commands with an unknown result size run. */
-const minExpectedBytes = windowBytes / 128;
+/** Small results say nothing certain about the next ones, so only this many commands with an unknown result size run. */
+const maxSlots = 128;
+const minExpectedBytes = windowBytes / maxSlots;
 
 /** The part of the expected size that remains after a smaller result. Large and small results are often mixed. */
 const decay = 3 / 4;
@@ -24,27 +26,21 @@ const decay = 3 / 4;
 /** The limit on unsent results is 2 MiB for each command that may run. */
 const baseMaxBytes = 256 * MiB;
 
-/**
- * A busy client needs more than 128 commands in flight, or replication rounds stay small. After each run of this many
- * small results in batches, it may run another 128 batched commands.
- */
-const smallResultsToWiden = 1024;
-
-/** A session has at most 1,024 commands in flight. */
-const maxWidth = 8;
-
 /** Passed to `deliver` instead of a result that was discarded. */
 export const discarded: unique symbol = Symbol('discarded');
 
 /** A request's state in the window. */
 export interface WindowedCall {
   readonly call: Call;
+  readonly session: OrderedPosition | undefined;
   /** The number of slots that the request takes: one for each result that may be large, or `slotsOfBatch`. */
   readonly slots: number;
   /** Set if the request is the retry of a command whose result is held. */
   readonly held: Promise<unknown> | undefined;
   /** Milliseconds that the command waited for the window. */
   blockedMs: number;
+  /** When the command left the window. */
+  startedAt: number;
 }
 
 interface UnsentResult {
@@ -71,8 +67,7 @@ export class ResultWindow<Request extends WindowedCall> {
   /** The slots of the commands that have started and have no result yet. */
   #running = 0;
   #expectedBytes = initialExpectedBytes;
-  /** The number of batched commands since the last one with a large result. */
-  #smallResults = 0;
+  readonly #width = new WindowWidth();
   /** This never shrinks, because the commands that a wide window has started may still be running. */
   #maxBytes = baseMaxBytes;
   #isStarting = false;
@@ -86,15 +81,16 @@ export class ResultWindow<Request extends WindowedCall> {
 
   /** The slots of a `propose_batch`. */
   slotsOfBatch(commands: number): number {
-    const width = Math.min(maxWidth, 1 + Math.floor(this.#smallResults / smallResultsToWiden));
+    const width = this.#width.at(this.#clock.now());
     this.#maxBytes = Math.max(this.#maxBytes, width * baseMaxBytes);
     return Math.ceil(commands / width);
   }
 
   /** Starts a command now or later. Call {@link finish} once it has an outcome. */
   admit(command: Request): void {
-    if (this.#blocked.size === 0 && this.#fits(command)) this.#run(command);
-    else this.#blocked.set(command, this.#clock.now());
+    if (this.#blocked.size === 0 && this.#fits(command)) return this.#run(command);
+    this.#blocked.set(command, this.#clock.now());
+    if (this.held.follows(command.session)) this.#startBlocked();
   }
 
   /** `bytes` is the size of the command's results, or undefined if it failed. Call this after {@link send}. */
@@ -118,8 +114,13 @@ export class ResultWindow<Request extends WindowedCall> {
   /** Like {@link finish}, for a `propose_batch` of `commands`. It waits for the results that the response has left out. */
   finishBatch(batch: Request, commands: number, bytes: number, held: readonly HeldResult[]): void {
     const finish = (sizes: readonly number[]): void => {
-      const hasLarge = sizes.some((size) => size > maxBatchedResultBytes);
-      this.#smallResults = hasLarge ? 0 : this.#smallResults + commands;
+      const now = this.#clock.now();
+      this.#width.record(now, {
+        commands,
+        tookMs: now - batch.startedAt,
+        hasLargeResult: sizes.some((size) => size > maxBatchedResultBytes),
+        isBusy: this.#blocked.size > 0 || this.#running * this.#width.at(now) > maxSlots,
+      });
       this.finish(
         batch,
         sizes.reduce((sum, size) => sum + size, bytes),
@@ -162,14 +163,21 @@ export class ResultWindow<Request extends WindowedCall> {
     if (this.#blocked.size > 0) queueMicrotask(() => this.#startBlocked());
   }
 
-  /** A batch starts when its last command could, or else when nothing is running. */
-  #fits({ slots }: Request): boolean {
+  /**
+   * A batch starts when its last command could, or else when nothing is running.
+   *
+   * The retry of an earlier command does not wait for held results. If the client already has those from another attempt,
+   * it never fetches them, and cannot acknowledge them until this retry has completed.
+   */
+  #fits({ slots, session }: Request): boolean {
+    const heldBytes = this.held.follows(session) ? 0 : this.held.bytes;
     const ahead = this.#running === 0 ? 0 : this.#running + Math.max(0, slots - 1);
-    return this.#unsentBytes + this.held.bytes + ahead * this.#expectedBytes < windowBytes;
+    return this.#unsentBytes + heldBytes + ahead * this.#expectedBytes < windowBytes;
   }
 
   #run(command: Request): void {
     this.#running += command.slots;
+    command.startedAt = this.#clock.now();
     this.#start(command);
   }
 
@@ -177,8 +185,15 @@ export class ResultWindow<Request extends WindowedCall> {
     // A command that fails synchronously reenters this method.
     if (this.#isStarting || this.#blocked.size === 0) return;
     this.#isStarting = true;
+    let takesOnlyRetries = false;
     for (const [command, since] of this.#blocked) {
-      if (!this.#fits(command)) break;
+      const isRetry = this.held.follows(command.session);
+      if (takesOnlyRetries && !isRetry) continue;
+      if (!this.#fits(command)) {
+        if (isRetry || this.held.isEmpty) break;
+        takesOnlyRetries = true;
+        continue;
+      }
       this.#blocked.delete(command);
       command.blockedMs = this.#clock.now() - since;
       this.#run(command);

@@ -161,10 +161,13 @@ it('counts each command of a propose_batch', async () => {
 });
 
 describe('after many small results in batches', () => {
-  /** Returns a function that sends batches of 64 commands, and returns how many of them have started. */
-  async function widened(smallResults: number) {
+  /** Keeps `inFlight` batches of 64 commands in flight until `smallResults` have returned, and then lets the rest end. */
+  async function widened(smallResults: number, { inFlight = 4, tookMs = 0 } = {}) {
     const world = setUp(small);
+    const waiting: ((result: Uint8Array) => void)[] = [];
+    world.node.onPropose = () => new Promise((resolve) => waiting.push(resolve));
     let sequence = 1;
+    /** Returns how many commands have started. */
     async function sendBatches(count: number): Promise<number> {
       const before = world.node.proposed.length;
       for (let sent = 0; sent < count; sent++, sequence += 64) {
@@ -173,33 +176,47 @@ describe('after many small results in batches', () => {
       }
       return world.node.proposed.length - before;
     }
-    await sendBatches(smallResults / 64);
-    return { ...world, sendBatches };
+    async function endBatch(result: Uint8Array): Promise<void> {
+      for (const resolve of waiting.splice(0, 64)) resolve(result);
+      await new Promise(setImmediate);
+    }
+    await sendBatches(inFlight);
+    while (waiting.length > 0) {
+      await world.clock.advance(tookMs);
+      await endBatch(small);
+      if (sequence <= smallResults) await sendBatches(1);
+    }
+    return { ...world, sendBatches, endBatch };
   }
 
   it.each([
-    [960, 128],
+    [512, 128],
     [1024, 256],
     [7168, 1024],
-    [12_800, 1024],
   ])('%i of them let %i batched commands run', async (smallResults, running) => {
-    const { node, sendBatches } = await widened(smallResults);
-    node.onPropose = () => new Promise(() => {});
-    expect(await sendBatches(20)).toBe(running);
+    expect(await (await widened(smallResults)).sendBatches(20)).toBe(running);
+  });
+
+  it.each([
+    ['has had only 128 in flight', { inFlight: 2 }, 0],
+    ['has had slow batches', { tookMs: 300 }, 0],
+    ['has paused for a second', {}, 1000],
+  ])('a client that %s still runs only 128 commands', async (_, load, pauseMs) => {
+    const { clock, sendBatches } = await widened(7168, load);
+    await clock.advance(pauseMs);
+    expect(await sendBatches(20)).toBe(128);
   });
 
   it('single commands are still limited to 128', async () => {
     const { node, propose } = await widened(7168);
-    node.onPropose = () => new Promise(() => {});
     propose(1000);
     expect(node.proposed).toHaveLength(7168 + 128);
   });
 
   it('a large result narrows the window again', async () => {
-    const { node, sendBatches } = await widened(7168);
-    node.onPropose = async () => new Uint8Array(2000);
+    const { sendBatches, endBatch } = await widened(7168);
     await sendBatches(1);
-    node.onPropose = () => new Promise(() => {});
+    await endBatch(new Uint8Array(2000));
     expect(await sendBatches(20)).toBeLessThanOrEqual(128);
   });
 
@@ -207,17 +224,12 @@ describe('after many small results in batches', () => {
     [2, 16],
     [4, 8],
   ])('results of %i MiB are held for %i batches, which is 2 GiB', async (size, heldBatches) => {
-    const { node, send, sendBatches, receiveAll } = await widened(7168);
-    const waiting: ((result: Uint8Array) => void)[] = [];
-    node.onPropose = () => new Promise((resolve) => waiting.push(resolve));
+    const { send, sendBatches, endBatch, receiveAll } = await widened(7168);
     await sendBatches(16);
     const result = new Uint8Array(size * MiB);
     // The service copies each result, which this test does not need.
     vi.spyOn(ValueFormat.prototype, 'encode').mockImplementation((value) => value as Uint8Array);
-    while (waiting.length > 0) {
-      for (const resolve of waiting.splice(0, 64)) resolve(result);
-      await settled();
-    }
+    for (let batch = 0; batch < 16; batch++) await endBatch(result);
     const fetches = Array.from({ length: 16 }, (_, batch) =>
       send(
         kvV1.Request.encode({ propose: { command: small }, session: { id: 1, sequence: 7169 + 64 * batch } }).finish(),
@@ -241,6 +253,17 @@ it('holds the large results of a propose_batch for retries, and delays later com
   await receiveAll();
   expect(retries.map(outcomeOf)).toEqual(times(10, MiB));
   expect(node.proposed).toHaveLength(12);
+});
+
+it('starts the retry of an earlier command, although held results that nobody fetches block the window', async () => {
+  const { node, send, receiveAll } = setUp(large);
+  send(proposeBatch(5, 10));
+  await receiveAll();
+  send(proposeBatch(15, 2));
+  const retry = send(kvV1.Request.encode({ propose: { command: small }, session: { id: 1, sequence: 1 } }).finish());
+  await receiveAll();
+  expect(outcomeOf(retry)).toBe(MiB);
+  expect(node.proposed).toHaveLength(10 + 1);
 });
 
 it.each([
