@@ -32,8 +32,12 @@ async function start<Command, Result, Query, Answer>(
     await clock.until(() => outcome.settled, 'the call ends', 70_000);
     return promise;
   }
+  const requests: kvV1.Request[] = [];
   const members = ids.map((id) => {
-    const transport = network.transport({ nodeId: id, onCall: (call) => service(call) });
+    const transport = network.transport({
+      nodeId: id,
+      onCall: (call) => (requests.push(kvV1.Request.decode(call.payload)), service(call)),
+    });
     const node = createNode({
       id,
       clock,
@@ -58,7 +62,7 @@ async function start<Command, Result, Query, Answer>(
       commands.map((command) => client.propose(command as never, patient).catch((error): string => error.code)),
     );
   for (let round = 0; round < 3; round++) await done(burst(times(20, warmUp)));
-  return { clock, done, burst, ...members.find(({ node }) => node.status().role === 'leader')! };
+  return { clock, done, burst, requests, ...members.find(({ node }) => node.status().role === 'leader')! };
 }
 
 describe('a slow command', () => {
@@ -152,6 +156,18 @@ describe("a client's command", () => {
     encode.mockClear();
     await done(burst(times(10, warmUp)));
     expect(encode).toHaveBeenCalledTimes(10);
+  });
+
+  it('needs no second request if the node pauses only because it has many fast commands', async () => {
+    // Followers acknowledge about 150 entries at a time, which is not a multiple of the batch size.
+    const options = { maxMessageBytes: 14_000, maxInflightMessages: 1 };
+    const { burst, done, node, requests } = await start(echo, { warmUp, size: 3, options });
+    const steps: number[] = [];
+    node.on('applied', ({ index }) => steps.push(index));
+    requests.length = 0;
+    await done(burst(times(256, ['echo', 1])));
+    expect(steps.some((index) => (steps.at(-1)! - index) % 64 !== 0)).toBe(true);
+    expect(requests.filter(({ propose }) => propose)).toEqual([]);
   });
 
   it('is not decoded if it exceeds maxEntryBytes', async () => {

@@ -8,6 +8,12 @@ import { isError } from '../../util/realms.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
+/**
+ * A batch with more entries than this has ended because the node is busy, not because they are slow or large. The rest of
+ * a proposal then follows in a few milliseconds, and a service gains nothing from responding twice.
+ */
+const MAX_SLOW_ENTRIES = 128;
+
 /** Consecutive commands of a proposal that were appended at consecutive indexes. It shrinks as they are applied. */
 class LoggedRange {
   readonly proposal: Proposal;
@@ -109,7 +115,7 @@ export class LoggedProposals {
         else range.settle(outcomes[at]);
       }
       if (range.count > 0) ranges[kept++] = range;
-      range.proposal.reportProgress();
+      if (entries.length <= MAX_SLOW_ENTRIES) range.proposal.reportProgress();
     }
     ranges.splice(kept, seen - kept);
   }

@@ -16,7 +16,7 @@ export interface Proposer extends PendingCall<unknown> {
 export interface ServedCommands {
   /** By position: what the node's codec returned when the service validated the command. */
   readonly encoded?: readonly (Uint8Array | undefined)[] | undefined;
-  /** Called in a microtask whenever the node has applied some of the commands, and others have no outcome yet. */
+  /** Called in a microtask when the node pauses after some of the commands, unless it is applying them quickly. */
   readonly onProgress?: ((outcomes: readonly (PromiseSettledResult<unknown> | undefined)[]) => void) | undefined;
 }
 
