@@ -47,7 +47,7 @@ async function setUp(options: Partial<ClientOptions> = {}) {
           const request = kvV1.Request.decode(payload);
           const size = request.propose ? 1 : (request.proposeBatch?.requests?.length ?? 0);
           // On a busy machine, the node may pause inside any batch, and the client then fetches the remaining results.
-          const isFetch = size === 1 && Number(request.session?.sequence ?? Infinity) <= batchedThrough;
+          const isFetch = size === 1 && (request.session?.sequence ?? Infinity) <= batchedThrough;
           if (size > 1) batchedThrough = Math.max(batchedThrough, Number(request.session!.sequence) + size - 1);
           if (size > 0 && !isFetch) world.sizes.push(size);
           if (!world.breaksBefore(request)) return connection.request(payload, limits);
