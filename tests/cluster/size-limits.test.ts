@@ -286,6 +286,20 @@ describe('a single large command', () => {
     expect(await outcome).toBe('RAFT_UNKNOWN_OUTCOME');
   });
 
+  test('does not depose a leader whose followers could not elect another', async () => {
+    const cluster = await start({ limits: on('3') });
+    // The leader accepts the command before it learns that node 2 is stopping.
+    const outcome = cluster
+      .node('1')
+      .propose(new Uint8Array(LIMIT))
+      .catch((error) => error.code);
+    await cluster.stop('2');
+    expect(await cluster.settled(outcome)).toBe('RAFT_UNKNOWN_OUTCOME');
+    const { term } = cluster.node('1').status();
+    await cluster.clock.advance(30_000);
+    expect(cluster.node('1').status()).toMatchObject({ role: 'leader', term, replicationStalled: true });
+  });
+
   test('causes no snapshot if snapshots are turned off, and arrives once the limit is raised', async () => {
     let limits = on('3');
     const options = { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 };

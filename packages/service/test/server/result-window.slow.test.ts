@@ -255,6 +255,18 @@ it('holds the large results of a propose_batch for retries, and delays later com
   expect(node.proposed).toHaveLength(12);
 });
 
+it('keeps the held results of a batch when a retry of that batch returns others', async () => {
+  const { node, send, receiveAll } = setUp(large);
+  send(proposeBatch(1, 2));
+  await receiveAll();
+  node.onPropose = async () => new Uint8Array(2000);
+  send(proposeBatch(1, 2));
+  await receiveAll();
+  const fetch = send(kvV1.Request.encode({ propose: { command: small }, session: { id: 1, sequence: 1 } }).finish());
+  await receiveAll();
+  expect([node.proposed.length, outcomeOf(fetch)]).toEqual([4, MiB]);
+});
+
 it('starts the retry of an earlier command, although held results that nobody fetches block the window', async () => {
   const { node, send, receiveAll } = setUp(large);
   send(proposeBatch(5, 10));
