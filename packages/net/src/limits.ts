@@ -4,7 +4,7 @@ import { InvalidArgumentError } from '@raft/core';
 export interface ConnectionLimits {
   /**
    * Maximum bytes queued for one peer or on one channel. Beyond this, new messages are dropped and new requests are
-   * rejected. Snapshot chunks can use at most a quarter of it. By default, a node keeps at most half of it in flight.
+   * rejected. Snapshot chunks can use at most a quarter of it. By default, a node keeps about half of it in flight.
    * It rejects a command that is larger than all of it. Default 64 MiB.
    */
   readonly maxQueuedBytes?: number;

@@ -40,7 +40,7 @@ export function proposeType<Command>(
       const bytes = commandOf(request, bodyStart);
       if (!bytes) throw new InvalidArgumentError('the propose request has no command');
       const internals = internalsOf(node);
-      // Otherwise, the log may get other bytes than these.
+      // A wrapper or a replaced codec may log different bytes, so these can be neither measured nor reused.
       const isUnwrapped = internals?.isUnwrapped(node.proposeMany, codec) === true;
       // The node checks this too, but decoding a huge command first could block it for seconds.
       if (isUnwrapped) checkEntrySize(bytes, internals.maxEntryBytes());

@@ -1,10 +1,10 @@
-/** After each run of this many good results, a client may run another 128 batched commands. */
+/** The number of small, fast results that let a client run another 128 batched commands. */
 const resultsToWiden = 512;
 
 /** A session has at most 1,024 commands in flight. */
 const maxWidth = 8;
 
-/** A batch that takes this many milliseconds shows a queue, which would delay other clients too. */
+/** If a batch takes this many milliseconds, commands are queuing, and a wider window would delay other clients. */
 const slowMs = 500;
 
 /** The next commands of a client that has not been busy for this many milliseconds may be of another kind. */
@@ -12,7 +12,7 @@ const idleMs = 1000;
 
 /**
  * How many batched commands share one slot of a result window. A busy client needs more than 128 commands in flight, or
- * replication rounds stay small. As in TCP's slow start, it has to earn them with its current commands.
+ * replication rounds stay small. As in TCP's slow start, the window grows with results and resets after a pause.
  */
 export class WindowWidth {
   #goodResults = 0;
