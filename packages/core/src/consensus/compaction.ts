@@ -11,9 +11,10 @@ export function snapshotTaken(state: RaftState, meta: SnapshotMeta, keepsLog: bo
     state.configurations.compact(meta.index);
   }
   const previous = state.compactionIndex;
-  if (keepsLog || meta.index <= previous) return;
+  if (keepsLog || meta.index < previous) return;
   state.compactionIndex = meta.index;
-  if (state.isLeader()) {
+  // The same snapshot compacts again, because `retainedEntries` may have been lowered.
+  if (state.isLeader() && meta.index > previous) {
     releaseStuck(state);
     releaseSlow(state, previous);
   }

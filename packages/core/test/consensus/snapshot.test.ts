@@ -50,6 +50,15 @@ describe('log compaction (paper, section 7)', () => {
     ]);
   });
 
+  it('the same snapshot compacts further after retainedEntries is lowered', () => {
+    const cluster = behind({ retainedEntries: 4 });
+    const raft = cluster.raft('1');
+    const meta = raft.state.snapshot!;
+    cluster.call('1', (_, now) => raft.configure({ ...raft.state.options, retainedEntries: 0 }, now));
+    cluster.call('1', (_, now) => raft.snapshotTaken(meta, now));
+    expect(raft.firstIndex).toBe(meta.index + 1);
+  });
+
   it('fewer entries are retained if they are large', () => {
     const cluster = new Cluster({ retainedEntries: 20, retainedBytes: 6400 });
     cluster.elect('1');
