@@ -40,6 +40,8 @@ import type { OpenedDirectory } from './start/open-directory.js';
 
 const MiB = 1024 * 1024;
 const cleanupRetryMs = 10_000;
+/** A segment is ended early only after this long, so a busy log fills its segments and pays nothing. */
+const minSegmentAgeMs = 10_000;
 
 export interface FileStorageOptions {
   /** The data directory, created if it does not exist. Only one storage instance can have it open at a time. */
@@ -88,6 +90,8 @@ interface Open {
   readonly release: Release;
   readonly leftovers: Leftovers;
   cleanupTimer: Timer | undefined;
+  /** When the active segment replaced another, or -Infinity if that was not since the storage was opened. */
+  rotatedAt: number;
   /** The last index of the log when the storage was opened. */
   readonly restoredIndex: LogIndex;
   watch: DirectoryWatch | undefined;
@@ -156,6 +160,7 @@ class FileStorage implements Storage {
       hardState: restoredHardState(recovered?.state ?? new LogState(), superblock.hardState),
       segmentStarted: () => {
         void this.#open?.watch?.check();
+        if (this.#open && writer.active?.id !== 1) this.#open.rotatedAt = realTime.now();
         // The first segment is part of startup, which should not pay for the background thread.
         this.#inBackground((open) =>
           recordDurable(open.store, open.writer, writer.active?.id === 1 ? 'log' : 'background'),
@@ -182,6 +187,7 @@ class FileStorage implements Storage {
       release,
       leftovers,
       cleanupTimer: undefined,
+      rotatedAt: Number.NEGATIVE_INFINITY,
       restoredIndex: state.lastIndex,
       watch: undefined,
       snapshot: latest?.stored,
@@ -198,7 +204,7 @@ class FileStorage implements Storage {
       warn: (message, error) => this.#logger('warn', message, { event: 'storage_check_failed', error }),
     });
     this.#open = open;
-    if (leftovers.hasDeferred) this.#scheduleCleanup();
+    if (leftovers.hasDeferred || state.firstIndex > 1) this.#scheduleCleanup();
     return {
       storeId: identity.storeId,
       hardState: state.hardState,
@@ -213,7 +219,8 @@ class FileStorage implements Storage {
 
   append(batch: LogBatch): Promise<void> {
     // The writer checks for an earlier failure. An async function would add a promise and three microtasks per write.
-    return this.#open?.writer.append(batch) ?? Promise.reject(this.#notOpen());
+    const written = this.#open?.writer.append(batch) ?? Promise.reject(this.#notOpen());
+    return batch.resetTo === undefined ? written : written.then(() => this.#cleanUp());
   }
 
   async entries(from: LogIndex, to: LogIndex, maxBytes: number): Promise<Entry[]> {
@@ -232,10 +239,17 @@ class FileStorage implements Storage {
     this.#cleanUp();
   }
 
+  /**
+   * Deletes the files that are no longer needed. Only a finished segment can be deleted, so this also ends the active one
+   * if it has compacted entries. A quiet log would otherwise keep data that the application has erased for years.
+   */
   #cleanUp(): void {
-    this.#inBackground(async ({ writer, leftovers }) => {
+    this.#inBackground(async ({ writer, leftovers, rotatedAt }) => {
       await removeCompactedSegments(this.#fileSystem, this.#options.directory, writer, leftovers);
       await leftovers.retry();
+      if (!writer.holdsCompactedEntries) return;
+      if (realTime.now() - rotatedAt >= minSegmentAgeMs && (await writer.endSegment())) this.#cleanUp();
+      else this.#scheduleCleanup();
     });
   }
 

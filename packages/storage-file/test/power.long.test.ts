@@ -10,8 +10,10 @@ import { contentOf, entry, identity } from './support/model.js';
 import { makeLoopDisk } from './support/loop-disk.js';
 
 const disks = [
-  { kind: 'xfs', cuts: isLong ? 200 / sweepStep : 25 },
-  { kind: 'ext4', cuts: isLong ? 200 / sweepStep : 8 },
+  { kind: 'xfs', cuts: isLong ? 200 / sweepStep : 25, segmentBytes: 256 * 1024 },
+  { kind: 'ext4', cuts: isLong ? 200 / sweepStep : 8, segmentBytes: 256 * 1024 },
+  // These segments are rarely full, so compactions end them early.
+  { kind: 'ext4', cuts: isLong ? 200 / sweepStep : 8, segmentBytes: 2 * 1024 * 1024 },
 ] as const;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };
 const inFlight = 4;
@@ -128,7 +130,7 @@ async function check(storage: Storage, known: Known, what: string): Promise<void
 
 describe('storage-file: power cuts', { timeout: isLong ? 3_600_000 : 600_000 }, () => {
   test.for(disks)('no acknowledged write is lost on $kind after $cuts power cuts under load', async (on, context) => {
-    const { kind, cuts } = on;
+    const { kind, cuts, segmentBytes } = on;
     const disk = makeLoopDisk(kind);
     if (typeof disk === 'string') return context.skip(disk);
     const random = seededRandom(seed);
@@ -137,7 +139,7 @@ describe('storage-file: power cuts', { timeout: isLong ? 3_600_000 : 600_000 }, 
     let acknowledged = 0;
     try {
       for (let round = 1; round <= cuts; round++) {
-        const storage = fileStorage({ directory: join(disk.path, 'data'), segmentBytes: 256 * 1024 });
+        const storage = fileStorage({ directory: join(disk.path, 'data'), segmentBytes });
         await check(storage, known, `seed ${seed}, after cut ${round - 1}`);
         known.believed = true;
         const loaded = load(storage, known, random);
@@ -148,7 +150,7 @@ describe('storage-file: power cuts', { timeout: isLong ? 3_600_000 : 600_000 }, 
         await storage.close();
         await disk.restorePower();
       }
-      const storage = fileStorage({ directory: join(disk.path, 'data'), segmentBytes: 256 * 1024 });
+      const storage = fileStorage({ directory: join(disk.path, 'data'), segmentBytes });
       await check(storage, known, `seed ${seed}, after the last cut`);
       await storage.close();
       console.log(

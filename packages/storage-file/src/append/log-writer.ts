@@ -52,6 +52,8 @@ interface Pending {
   readonly control: Uint8Array;
   /** Upper bound on the batch's encoded size in bytes. */
   readonly bound: number;
+  /** A segment that the batch must not be written to, even if it fits. */
+  readonly ends: ActiveSegment | undefined;
   readonly resolve: () => void;
   readonly reject: (error: StorageError) => void;
 }
@@ -67,6 +69,9 @@ export class LogWriter {
   #active: ActiveSegment | undefined;
   #queue: Pending[] = [];
   #writing: Promise<void> | undefined;
+  /** Whether the write in progress starts a segment. */
+  #isRotating = false;
+  #isClosing = false;
   /** The log state after all queued batches are written. New batches are validated against it. */
   #queued: LogState;
   /** The durable log state. */
@@ -101,6 +106,11 @@ export class LogWriter {
     return this.#active;
   }
 
+  /** Whether the active segment contains entries that the log no longer does. */
+  get holdsCompactedEntries(): boolean {
+    return this.#active !== undefined && this.index.hasWrittenBefore(this.state.firstIndex, this.#active.id);
+  }
+
   append(batch: LogBatch): Promise<void> {
     return this.#enqueue(batch, undefined);
   }
@@ -112,8 +122,28 @@ export class LogWriter {
     await this.#enqueue({ entries: [] }, { index: through, term });
   }
 
+  /**
+   * Starts a new segment before the active one is full. Appends continue while it is prepared. Resolves to false if
+   * disk space is short, because the unused part of the active segment would be lost until the next compaction.
+   */
+  async endSegment(): Promise<boolean> {
+    // Recovery accepts only one unused segment, so the next must not be created before this one has records.
+    if (this.#isRotating) return false;
+    const active = this.#active!;
+    // A small log keeps its small segment.
+    const isReady = await this.#allocator.prepareEarly(Math.min(active.bytes, this.#options.segmentBytes));
+    if (!isReady || this.#isClosing) return false;
+    try {
+      await this.#enqueue({ entries: [] }, undefined, active);
+      return true;
+    } catch (error) {
+      if (isDiskFull(error)) return false;
+      throw error;
+    }
+  }
+
   /** Rejects with `InvalidArgumentError` and writes nothing if the batch is inconsistent with the log. */
-  #enqueue(batch: LogBatch, compactTo: TermRun | undefined): Promise<void> {
+  #enqueue(batch: LogBatch, compactTo: TermRun | undefined, ends?: ActiveSegment): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#options.failure.check();
       const { entries, hardState, resetTo, truncateFrom } = batch;
@@ -124,7 +154,7 @@ export class LogWriter {
       this.#queued.apply(change);
       const control = encodeControl(change);
       const bound = batchBytesBound(control.length, entries);
-      this.#queue.push({ batch, change, control, bound, resolve, reject });
+      this.#queue.push({ batch, change, control, bound, ends, resolve, reject });
       this.#writing ??= this.#writeAll();
     });
   }
@@ -136,6 +166,7 @@ export class LogWriter {
       this.#rejectAll(storageError(error, `write ${this.#active?.path ?? this.#options.directory}`));
     } finally {
       this.#writing = undefined;
+      this.#isRotating = false;
     }
   }
 
@@ -155,6 +186,7 @@ export class LogWriter {
     const before = this.#active;
     const first = this.#queue[0]!;
     const isNew = before === undefined || !fits(before, first);
+    this.#isRotating = isNew;
     const segment = isNew ? await this.#nextSegment(first) : before;
     if (segment === undefined) return this.#writeToSuperblock(first);
     const group = this.#takeGroup(segment);
@@ -172,6 +204,7 @@ export class LogWriter {
     segment.previous = this.#encoder.previous;
     if (isNew) {
       this.#active = segment;
+      this.#isRotating = false;
       this.ids.push(segment.id);
     }
     for (let i = 0; i < group.length; i++) {
@@ -196,7 +229,7 @@ export class LogWriter {
     try {
       return await this.#allocator.take(first.bound + segmentHeaderBytes + reserveBytes);
     } catch (error) {
-      if (isHardState && error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL') return undefined;
+      if (isHardState && isDiskFull(error)) return undefined;
       throw error;
     }
   }
@@ -242,6 +275,7 @@ export class LogWriter {
 
   /** Flushes queued batches, then closes the files. Writes nothing if the storage has failed. */
   async close(): Promise<void> {
+    this.#isClosing = true;
     await this.#writing;
     await this.#allocator.close();
     const active = this.#active;
@@ -249,9 +283,14 @@ export class LogWriter {
   }
 }
 
+function isDiskFull(error: unknown): boolean {
+  return error instanceof StorageError && error.code === 'RAFT_STORAGE_FULL';
+}
+
 /** Only truncations and compactions may use the reserve. */
 function fits(segment: ActiveSegment, pending: Pending, taken = 0): boolean {
-  const { bound, change } = pending;
+  const { bound, change, ends } = pending;
+  if (ends === segment) return false;
   const reserve = change.count > 0 || hardStateOnly(pending) ? reserveBytes : 0;
   return segment.tail + taken + bound + reserve <= segment.bytes;
 }

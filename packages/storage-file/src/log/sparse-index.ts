@@ -34,6 +34,8 @@ export class SparseIndex {
   /** Set after a truncation or reset, so that the next frame always gets its own index point. */
   #broken = true;
   #version = 0;
+  /** The last segment that has received entries, and the lowest index that was written to it. */
+  #newest = { segment: 0, lowest: 0 };
 
   /** Changes whenever entries are removed from the end of the log, and may be replaced. */
   get version(): number {
@@ -43,6 +45,11 @@ export class SparseIndex {
   /** The first segment that holds an entry. */
   get firstSegment(): number | undefined {
     return this.#points[0]?.segment;
+  }
+
+  /** Whether an entry before `index` was written to `segment`, which must be the active one. */
+  hasWrittenBefore(index: LogIndex, segment: number): boolean {
+    return this.#newest.segment === segment && this.#newest.lowest < index;
   }
 
   /** Updates the index for a batch. `state` is the log after the batch, and `frames` are the batch's frames. */
@@ -64,6 +71,7 @@ export class SparseIndex {
     if (continues && offset - last.offset < spacingBytes) return;
     this.#points.push({ index, segment, offset, continues });
     this.#broken = false;
+    if (this.#newest.segment !== segment || index < this.#newest.lowest) this.#newest = { segment, lowest: index };
   }
 
   #truncate(from: LogIndex): void {

@@ -1,0 +1,186 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { RaftError, seededRandom } from '@raft/core';
+import { realTime } from '@raft/core/internal';
+import { fileStorage } from '@raft/storage-file';
+import { contentOf, entry, identity } from './support/model.js';
+import { faults, SimulatedDisk } from './support/simulated-disk.js';
+
+const KiB = 1024;
+const secret = { ...entry(1, 1), data: Buffer.from('forget-me@example.org') };
+
+function setUp({ seed = 1, segmentBytes = 256 * KiB } = {}) {
+  const disk = new SimulatedDisk(seededRandom(seed));
+  const create = (more = {}) =>
+    fileStorage({ directory: '/data', segmentBytes, fileSystem: { ...disk.fileSystem(), ...more } });
+  return {
+    disk,
+    create,
+    hasSecret: () => [...disk.files.values()].some(({ bytes }) => bytes.includes(secret.data)),
+    segments: () => [...disk.files].filter(([path]) => path.endsWith('.log')).map(([, { bytes }]) => bytes.length),
+    /** Waits until the storage has finished its background work, or its process was killed. */
+    async idle() {
+      for (let quiet = 0, seen = -1; quiet < 10; seen = disk.operations) {
+        await new Promise(setImmediate);
+        quiet = disk.operations === seen ? quiet + 1 : 0;
+      }
+    },
+  };
+}
+
+/** Returns a function that moves the storage's clock forward and fires its cleanup timer. */
+function controlTime() {
+  let now = 0;
+  let pending: (() => void) | undefined;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(realTime, 'now').mockImplementation(() => now);
+  vi.spyOn(realTime, 'setTimeout').mockImplementation((task) => {
+    pending = task;
+    return { cancel: () => void (pending = undefined) };
+  });
+  return (ms: number) => {
+    now += ms;
+    pending?.();
+  };
+}
+
+test.each(['compaction', 'reset'])(
+  'a %s removes the entries from the disk, and keeps the segment small',
+  async (how) => {
+    const { create, hasSecret, idle, segments } = setUp({ segmentBytes: 16 * 1024 * KiB });
+    const storage = create();
+    await storage.open(identity);
+    await storage.append({ entries: [secret, entry(2, 1)] });
+    expect(hasSecret()).toBe(true);
+    await (how === 'reset' ? storage.append({ resetTo: { index: 9, term: 1 }, entries: [] }) : storage.compact(2));
+    await idle();
+    expect(hasSecret()).toBe(false);
+    expect(segments()).toEqual([1024 * KiB]);
+    await storage.close();
+    expect(await storage.open(identity)).toMatchObject({ firstIndex: how === 'reset' ? 10 : 3, repairs: [] });
+    await storage.close();
+  },
+);
+
+test('a segment that still has live entries goes with the next compaction, although appends continue', async () => {
+  const { create, hasSecret, idle } = setUp();
+  const storage = create();
+  await storage.open(identity);
+  await storage.append({ entries: [secret, entry(2, 1)] });
+  await storage.compact(1);
+  await idle();
+  await storage.append({ entries: [entry(3, 1), entry(4, 1)] });
+  expect(await storage.entries(2, 2, KiB)).toHaveLength(1);
+  await storage.compact(3);
+  await idle();
+  expect(hasSecret()).toBe(false);
+  await storage.close();
+});
+
+test('frequent compactions start one segment in ten seconds, and the last one is not forgotten', async () => {
+  const advance = controlTime();
+  const { create, disk, hasSecret, idle } = setUp();
+  const storage = create();
+  await storage.open(identity);
+  for (let index = 1; index <= 9; index++) {
+    await storage.append({ entries: [{ ...secret, index }] });
+    await storage.compact(index);
+    await idle();
+    advance(1000);
+  }
+  await idle();
+  expect([...disk.files.keys()].filter((path) => path.endsWith('.log'))).toEqual(['/data/0000000002.log']);
+  expect(hasSecret()).toBe(true);
+  advance(1000);
+  await idle();
+  expect(hasSecret()).toBe(false);
+  await storage.close();
+});
+
+test('a restart finishes the removal', async () => {
+  const advance = controlTime();
+  const { create, hasSecret, idle } = setUp();
+  const storage = create();
+  await storage.open(identity);
+  await storage.append({ entries: [secret] });
+  await storage.compact(1);
+  await storage.close();
+  expect(hasSecret()).toBe(true);
+  await storage.open(identity);
+  advance(10_000);
+  await idle();
+  expect(hasSecret()).toBe(false);
+  await storage.close();
+});
+
+test('takes no space from a nearly full disk, and continues once there is space', async () => {
+  const advance = controlTime();
+  const { create, hasSecret, idle, segments } = setUp();
+  let free = 1e9;
+  const storage = create({ freeBytes: async () => free });
+  await storage.open(identity);
+  await storage.append({ entries: [secret] });
+  free = 1024 * KiB;
+  await storage.compact(1);
+  await idle();
+  expect(segments()).toHaveLength(1);
+  expect(hasSecret()).toBe(true);
+  free = 1e9;
+  advance(10_000);
+  await idle();
+  expect(hasSecret()).toBe(false);
+  await storage.close();
+});
+
+test('appends do not wait for the new segment', async () => {
+  const { create, disk, idle } = setUp();
+  const { rename } = disk.fileSystem();
+  let held = Promise.resolve();
+  let release = () => {};
+  const storage = create({ rename: (from: string, to: string) => held.then(() => rename(from, to)) });
+  await storage.open(identity);
+  await storage.append({ entries: [secret] });
+  held = new Promise((resolve) => (release = resolve));
+  await storage.compact(1);
+  await idle();
+  expect(disk.files.has('/data/0000000002.log.tmp')).toBe(true);
+  await storage.append({ entries: [entry(2, 1)] });
+  release();
+  await storage.close();
+});
+
+// A small append competes with the early rotation. A large one needs a new segment at the same time.
+test.each(faults.flatMap((kind) => [100, 200 * KiB].map((bytes) => [kind, bytes] as const)))(
+  '%s at any point of the removal loses nothing, with appends of %i bytes',
+  async (kind, bytes) => {
+    let at = 1;
+    for (; ; at++) {
+      const { create, disk, idle } = setUp({ seed: at });
+      const storage = create();
+      await storage.open(identity);
+      await storage.append({ entries: [secret, entry(2, 1)] });
+      disk.failAt(at, kind);
+      let acknowledged = 2;
+      const append = (index: number) =>
+        storage.append({ entries: [entry(index, 1, bytes)] }).then(() => void (acknowledged = index));
+      let failure: unknown;
+      Promise.all([storage.compact(2), append(3)])
+        .then(() => append(4))
+        .then(() => append(5))
+        .catch((error: unknown) => (failure = error));
+      await idle();
+      if (failure !== undefined) expect(failure).toBeInstanceOf(RaftError);
+      const isReached = disk.operations >= at;
+      if (kind === 'kill') disk.kill();
+      else disk.crash();
+
+      const again = create();
+      const restored = await again.open(identity);
+      expect(restored.lastIndex, `operation ${at}`).toBeGreaterThanOrEqual(acknowledged);
+      expect(restored.firstIndex).toBeLessThanOrEqual(3);
+      expect((await contentOf(again, restored)).entries).toHaveLength(restored.lastIndex - restored.firstIndex + 1);
+      await again.close();
+      if (!isReached) break;
+    }
+    expect(at).toBeGreaterThan(15);
+  },
+);
