@@ -200,6 +200,52 @@ test('an alarm that is due again as soon as it has run is reported and slowed do
   expect(await t.read('1', 'charges', 'a')).toBeLessThan(1030);
 });
 
+describe.each([
+  ['a table', defineTables],
+  ['an object', defineObjects],
+  ['a single state', defineStateMachine],
+])('an alarm of %s that works in 1,100 batches', (_, define) => {
+  async function work(delayMs: number): Promise<unknown> {
+    function run(this: CommandContext, account: Account): void {
+      if (++account.charges < 1100) account.renewAt = this.now + delayMs;
+      else delete account.renewAt;
+    }
+    if (define === defineTables) {
+      const release = defineTables({
+        version: 1,
+        tables: { accounts: table<Account>() },
+        commands: { open: (db, key: string) => void db.accounts.set(key, { charges: 0, email: null, renewAt: 0 }) },
+        queries: { charges: (db, key: string) => db.accounts.get(key)?.charges },
+        alarms: {
+          accounts: {
+            at: (account) => account.renewAt,
+            run(_db, account) {
+              run.call(this, account);
+            },
+          },
+        },
+      });
+      t = await startTickets(release, ['1']);
+      await t.propose('1', 'open', 'a');
+    } else await start(define, run, ['1']);
+    // Time passes between two runs, as on a real disk.
+    const node = t.node('1');
+    const propose = node.propose.bind(node);
+    node.propose = (call) => (t.clock.stall(1), propose(call));
+    await t.clock.advance(4000);
+    return t.read('1', 'charges', 'a');
+  }
+
+  test('is slowed down if it continues at this.now, and the report advises this.now + 1', async () => {
+    expect(await work(0)).toBeLessThan(1100);
+    expect(t.errors()).toEqual([expect.stringMatching(/still in the past .* set it to this\.now \+ 1 or later/)]);
+  });
+
+  test('finishes without a report if it follows that advice', async () => {
+    expect([await work(1), t.errors()]).toEqual([1100, []]);
+  });
+});
+
 test('an alarm whose next deadline passes before each run has ended is not reported', async () => {
   function run(this: CommandContext, account: Account): void {
     if (++account.charges > 1100) delete account.renewAt;

@@ -282,7 +282,7 @@ class LeaderAlarms {
     if (applied?.hasShrunk === true) return this.#schedule(key, deadline, deadline, fresh);
     if (deadline !== previous) {
       const overdueRuns = attempts.overdueRuns + 1;
-      const problem = `its deadline is still in the past after ${RUNAWAY_RUNS} runs; set it from this.now, in milliseconds`;
+      const problem = `its deadline is still in the past after ${RUNAWAY_RUNS} runs; set it to this.now + 1 or later, in milliseconds`;
       if (overdueRuns === RUNAWAY_RUNS) this.#report(key, new Error(problem));
       const dueAt = overdueRuns < RUNAWAY_RUNS ? deadline : now + MIN_RETRY_MS;
       return this.#schedule(key, deadline, dueAt, { ...fresh, overdueRuns });
