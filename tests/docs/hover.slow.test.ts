@@ -22,7 +22,7 @@ const v1 = /*example*/defineTables({
       db.users./*example*/delete(id);
     },
   },
-  /*text*/queries: { all: (db) => db.users./*example*/list({ /*text*/index: 'byAge', /*text*/limit: 1 })./*text*/items },
+  /*text*/queries: { all: (db) => db.users./*example*/list({ /*text*/index: 'byAge', /*text*/through: null, /*text*/limit: 1 })./*text*/items },
   /*text*/alarms: {},
 });
 defineTables({

@@ -250,6 +250,37 @@ describe.for(variants(Object.keys(codecs) as CodecName[]))(`compared with ${comm
 });
 
 describe(`compared with ${commit}`, () => {
+  test.for<[string, (next: string) => object]>([
+    ['through', (through) => ({ through })],
+    ['a null through', () => ({ through: null })],
+    ['an undefined through', () => ({ through: undefined })],
+    ['through and an invalid limit', (through) => ({ through, limit: 0 })],
+    ['through and an unknown option', (through) => ({ through, offset: 1 })],
+    ['an unknown option', () => ({ offset: 1 })],
+    ['an invalid after', () => ({ after: 'x' })],
+  ])('a command that lists with %s stores the same error', async ([, optionsOf], { skip }) => {
+    skip(previous === undefined, missing);
+    const { both } = startPair('defineTables', 'default');
+    await both('filling', (member) => member.run('command', '', [{ kind: 'fill', table: 'a', count: 3 }]));
+    const list = (db: Db) => db.a.list({ limit: 3, ...optionsOf(db.a.list({ limit: 1 }).next!) });
+    const sessionResult = await both('the result that a session stores', async ({ call, machine }) => {
+      const result = await Promise.resolve()
+        .then(() => call('command', '', list))
+        .catch((error: unknown) => error);
+      return Buffer.from(machine.resultCodec.encode(result)).toString();
+    });
+    expect(sessionResult).toMatch(/^\{"error":".*(unknown option|invalid after)/);
+    function storeError(db: Db): void {
+      try {
+        list(db);
+      } catch (error) {
+        db.b.set('error', { text: describeError(error) });
+      }
+    }
+    await both('catching', (member) => member.call('command', '', storeError));
+    expect(await both('snapshot', async ({ machine }) => String(await buffer(machine.snapshot())))).toContain('threw');
+  });
+
   test.for<[string, (db: Db, round: number) => unknown]>([
     ['keys', (db, round) => [db.a.get(`${round}`), db.b.delete(`${round}`), db.b.set(`new ${round}`, {})]],
     ['rechecked rows', (db, round) => [db.a.set(`${round}`, filledRow(round)), db.a.list({ index: 'n', limit: 2 })]],

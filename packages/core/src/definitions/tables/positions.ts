@@ -63,7 +63,7 @@ export function encodeCursor(order: string, position: string): string {
   return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
-export function decodeCursor(order: string, cursor: string): string {
+export function decodeCursor(option: 'after' | 'through', order: string, cursor: string): string {
   try {
     const bytes = Uint8Array.from(atob(cursor.replaceAll('-', '+').replaceAll('_', '/')), (each) => each.charCodeAt(0));
     const [, position] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
@@ -73,7 +73,6 @@ export function decodeCursor(order: string, cursor: string): string {
     // The error below covers everything but a stack overflow.
     requireStackSpace();
   }
-  throw new InvalidArgumentError(
-    `invalid after: must be the next field of a page of ${order}; to start at a value, use from`,
-  );
+  const advice = option === 'after' ? 'to start at a value, use from' : 'to end at a value, use before';
+  throw new InvalidArgumentError(`invalid ${option}: must be the next field of a page of ${order}; ${advice}`);
 }

@@ -29,7 +29,11 @@ export const boundsOf = ({ name }: TableSchema): Bounds => ({ low: idOf(name, ''
 /** Subscriptions are filed by the first part that they match, so a write need not look at other users' ranges. */
 export const scopeOf = (order: string, firstPart: string = ''): string => `/${order}/${firstPart}`;
 
-export function rangeOf(table: TableSchema, options: ListOptions): Range {
+/**
+ * Only queries can use `through`, because members of an earlier release reject it. A command must fail as it does there, with
+ * the same message: the session stores that message, and the command can catch it.
+ */
+export function rangeOf(table: TableSchema, options: ListOptions, isCommand: boolean): Range {
   checkObject('options of list', options);
   const {
     index: name,
@@ -43,13 +47,15 @@ export function rangeOf(table: TableSchema, options: ListOptions): Range {
   } = options;
   // In a call, JSON has only null for an argument that is left out.
   const [from, before, after] = [start ?? undefined, end ?? undefined, cursor ?? undefined];
-  const [unknown] = Object.keys(others);
+  const through = isCommand ? undefined : (options.through ?? undefined);
+  const unknown = Object.keys(others).find((key) => isCommand || key !== 'through');
   if (unknown !== undefined)
     throw new InvalidArgumentError(
-      `unknown option ${unknown}: list takes index, match, from, before, after, reverse and limit`,
+      `unknown option ${unknown}: list takes index, match, from, before, after, ${isCommand ? '' : 'through, '}reverse and limit`,
     );
   checkInteger('limit', limit, 1, MAX_PAGE_ROWS);
   checkOptional('after', after, 'string');
+  checkOptional('through', through, 'string');
   checkOptional('reverse', reverse, 'boolean');
   const index = table.indexes.find((each) => each.name === name);
   const parts = encodeParts('match', match);
@@ -61,9 +67,14 @@ export function rangeOf(table: TableSchema, options: ListOptions): Range {
   const order = index?.path ?? table.name;
   let { low, high } = index === undefined ? keyBounds(table, from, before) : indexBounds(parts.join(''), from, before);
   if (after !== undefined) {
-    const last = decodeCursor(order, after);
+    const last = decodeCursor('after', order, after);
     if (reverse && last < high) high = last;
     if (!reverse && last >= low) low = justAfter(last);
+  }
+  if (through !== undefined) {
+    const last = decodeCursor('through', order, through);
+    if (reverse && last > low) low = last;
+    if (!reverse && last < high) high = justAfter(last);
   }
   return { index, order, scope: scopeOf(order, parts[0]), low, high, reverse, limit };
 }

@@ -183,7 +183,7 @@ export class Transaction {
    */
   #list(table: TableSchema, options: ListOptions): Page<unknown> {
     this.#countUses(SLOW_USES);
-    const range = rangeOf(table, options);
+    const range = rangeOf(table, options, this.#options.isCommand);
     const { high, limit, low, order, reverse, scope } = range;
     const changed = this.#options.isCommand ? this.#listChanged(table, range) : [];
     const found = [...this.#listUnchanged(table, range), ...changed];

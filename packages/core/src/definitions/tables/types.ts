@@ -47,6 +47,13 @@ export interface ListOptions<Name = string, Match = IndexValue, Bound = string |
   readonly before?: Bound | null | undefined;
   /** The previous page's `next`. */
   readonly after?: string | null | undefined;
+  /**
+   * The `next` that this page returned earlier. Ends the page exactly where the following page starts, so that subscribed
+   * pages have no gaps or duplicates. Raise `limit` to let the page grow: it has a `next` only if `limit` cuts it short.
+   *
+   * Only for queries. In a command or alarm, it is an unknown option, even if it is null or undefined.
+   */
+  readonly through?: string | null | undefined;
   /** Lists the same range from its end. */
   readonly reverse?: boolean | undefined;
   /** The maximum number of rows, from 1 to 10,000. It has no default, so that no list is cut short silently. */
@@ -56,7 +63,7 @@ export interface ListOptions<Name = string, Match = IndexValue, Bound = string |
 export interface Page<Row> {
   /** The rows of this page, each with its key. */
   readonly items: { readonly key: string; readonly row: Row }[];
-  /** An opaque, URL-safe string for `after`. Absent on the last page. */
+  /** An opaque, URL-safe string for `after` or `through`. Absent on the last page of the range. */
   readonly next?: string;
 }
 
