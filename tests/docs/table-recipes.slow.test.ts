@@ -1,0 +1,98 @@
+// Runs the recipes that need a cluster as they are written, apart from their ports.
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import ts from 'typescript-6';
+import { expect, test } from 'vitest';
+import { startLine } from '../process/support/programs.js';
+import { read, root } from '../repo/files.js';
+import { stopAfterTest, temporaryDirectory } from '../support/cleanup.js';
+import { freeBasePort } from '../support/ports.js';
+import { isLong } from '../support/tier.js';
+import { blocksOf, sectionOf } from './documents.js';
+
+const recipes = 'docs/library/table-recipes.md';
+const blockOf = (page: string, name: string): string =>
+  blocksOf(page).find(({ file }) => file === name)?.text ?? expect.unreachable(`${page} has no ${name}`);
+
+function createApplication(files: Record<string, string>, cwd = temporaryDirectory()) {
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+  // The repository does not depend on tsx, so the files are compiled first.
+  const compilerOptions = { target: ts.ScriptTarget.ESNext, rewriteRelativeImportExtensions: true };
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(cwd, name.replace(/ts$/, 'js')), ts.transpileModule(text, { compilerOptions }).outputText);
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  const start = (line: string) =>
+    stopAfterTest(startLine(`exec env ${line.replace(/npx tsx (\w+)\.ts/, `"${process.execPath}" $1.js`)}`, { cwd }));
+  async function type(line: string): Promise<string> {
+    const { code, stdout, stderr } = await start(line).ended;
+    expect(code, `${line}\n${stderr}`).toBe(0);
+    return stdout;
+  }
+  return { cwd, start, type };
+}
+
+const lineOf = (key: string, email = `${key}@example.com`): string => `${JSON.stringify({ key, row: { email } })}\n`;
+
+test('the recipes import, correct, export and subscribe to rows on three servers', async () => {
+  const base = await freeBasePort();
+  const withPorts = (text: string): string => text.replaceAll(/:702(\d)/g, (_, id) => `:${base + Number(id)}`);
+  const server = blockOf('docs/library/running-a-service.md', 'server.ts');
+  const small = Array.from({ length: isLong ? 100_000 : 2500 }, (_, n) => lineOf(`user-${100_000 + n}`));
+  // Together, these rows exceed the size limit of a command.
+  const large = Array.from({ length: 50 }, (_, n) => lineOf(`wide-${100 + n}`, '界'.repeat(30_000)));
+  const lines = [lineOf('ada'), ...small, ...large];
+  const { cwd, start, type } = createApplication({
+    ...Object.fromEntries(blocksOf(recipes).map(({ file, text }) => [file, withPorts(text)])),
+    'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
+  });
+  const [importing = '', exporting = ''] = read(recipes).match(/(?<=Run `)npx tsx [^`]+/g) ?? [];
+  await Promise.all(['1', '2', '3'].map((id) => start(`npx tsx server.ts ${id}`).says(/leader/)));
+
+  writeFileSync(join(cwd, 'users.jsonl'), `${lines.slice(0, 1500).join('')}{"key":`);
+  expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('SyntaxError') });
+  await type('npx tsx correct.ts');
+  expect((await start('npx tsx correct.ts').ended).stderr).toContain('the email is ada@example.org');
+  writeFileSync(join(cwd, 'users.jsonl'), `${lines.join('')}\n`);
+  await type(importing);
+  await type(exporting);
+  const exported = readFileSync(join(cwd, 'users.jsonl'), 'utf8').split(/(?<=\n)/);
+  const expected = lines.with(0, lineOf('ada', 'ada@example.org'));
+  expect([exported.length, exported.findIndex((line, at) => line !== expected[at])]).toEqual([expected.length, -1]);
+
+  const live = start('npx tsx live.ts');
+  await Promise.all([live.says(/^first /m), live.says(/^second \{"items":\[\{"key":"user-100019"/m)]);
+  writeFileSync(join(cwd, 'users.jsonl'), lineOf('bob'));
+  await type(importing);
+  await live.says(/^first .*"ada".*"bob".*"user-100018@example.com"\}\}\]\}$/m);
+});
+
+test('a backup that is restored into staging keeps its outbox, and sends nothing', async () => {
+  const application = blockOf('docs/library/time-and-alarms.md', 'reminders.ts');
+  const sendEmail = 'globalThis.sendEmail = async (to) => console.log(`sent to ${to}`);\n';
+  const [restore] = blocksOf('', sectionOf('docs/operations/backups.md', '## Restore into staging'));
+  const folder = temporaryDirectory();
+  /** Appends code to the application, which ends it. */
+  function instance(name: string, ending: string) {
+    mkdirSync(join(folder, name));
+    const code = application.replace('const { app, whileLeader } =', 'const { app, whileLeader, kv, close } =');
+    return createApplication({ 'reminders.ts': `${sendEmail}${code}${ending}\nawait close();` }, join(folder, name));
+  }
+  const backup = join(folder, 'monday.backup');
+  await instance(
+    'source',
+    `await app.propose(['add', 'a', 'ada', 0]);
+    while (!(await app.read(['next']))) await sleep(10);
+    await (await import('@raft/embedded')).saveBackup(kv, ${JSON.stringify(backup)});`,
+  ).type('npx tsx reminders.ts');
+
+  // Jobs start in order, so the sender has read the outbox before this job does.
+  const staging = instance(
+    'staging',
+    `await new Promise((resolve) => whileLeader(resolve));
+    console.log('outbox:', (await app.read(['next']))?.row.to);`,
+  );
+  const optedIn = instance('opted-in', "while (await app.read(['next'])) await sleep(10);");
+  for (const { cwd } of [staging, optedIn]) symlinkSync(backup, join(cwd, 'monday.backup'));
+  expect(await staging.type(restore!.text)).toBe('outbox: ada\n');
+  expect(await optedIn.type(restore!.text.replace('=false', '=true'))).toBe('sent to ada\n');
+});
