@@ -3,6 +3,7 @@ import type { Worker } from 'node:worker_threads';
 import type { RenewalDelegate } from '@raft/kv/internal';
 import type { Backend } from '../backend.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
+import { diskWaitMs, finishesWithin } from '../time-limit.js';
 import type { Envelope } from './link.js';
 import { mayHavePreloads } from './preloads.js';
 import { startWorker, startWorkerWithPreloads } from './start-worker.js';
@@ -46,7 +47,7 @@ export function startThread(options: JoinOptions): StartingThread {
         if (!hasPreloads || needsPreloads) throw error;
         // This library may need a loader too, as it does with Yarn's Plug'n'Play.
         resolved.logger('debug', "restarting the member's thread with the preloaded modules", { error });
-        await loading.worker.terminate();
+        await terminate(loading);
         loading = observe(startWorkerWithPreloads());
         backend = new ThreadBackend(loading, options, resolved);
         await backend.load(stateMachineUrl);
@@ -54,8 +55,13 @@ export function startThread(options: JoinOptions): StartingThread {
       await backend.start(start);
       return backend;
     },
-    cancel: async () => loading?.worker.terminate(),
+    cancel: async () => loading && terminate(loading),
   };
+}
+
+/** In Bun 1.3, a terminating worker does not keep the process alive. Without the timer, it would exit with 0 here. */
+function terminate({ worker }: LoadingWorker): Promise<unknown> {
+  return finishesWithin(worker.terminate(), diskWaitMs);
 }
 
 function observe(worker: Worker): LoadingWorker {
