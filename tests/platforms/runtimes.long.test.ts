@@ -34,7 +34,6 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     if (error !== undefined) skip(`needs ${file}`);
     const hasTls = !(file === 'bun' && /^1\.[0-3]\./.test(version));
     const isOldDeno = /^deno 2\.[0-8]\./.test(version);
-    const hasThread = hasTls && !isOldDeno;
     if (!hasTls) console.log(`running without TLS, which Bun ${version.trim()} cannot serve`);
     if (hidesProcesses && process.platform === 'win32') skip('Windows has no ps or /proc to hide');
     const { cwd, basePort } = await makeFolder();
@@ -64,13 +63,13 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
       }
       expect(await run(clusterProgram, 'stop')).toMatch(/^no cluster is running/);
     };
-    return { start, run, nodes, expectStop, hasTls, hasThread, isOldDeno, ports: ['--base-port', String(basePort)] };
+    return { start, run, nodes, expectStop, hasTls, isOldDeno, ports: ['--base-port', String(basePort)] };
   }
 
   it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
     skip(hidesProcesses, 'the directory lock needs to know the real platform');
-    const { run, hasThread } = await setUp(skip);
-    skip(!hasThread, 'needs Bun 1.5 or Deno 2.9');
+    const { run, isOldDeno } = await setUp(skip);
+    skip(isOldDeno, 'needs Deno 2.9');
     expect(await run('tests/platforms/blocking.mjs')).toBe('held');
   });
 

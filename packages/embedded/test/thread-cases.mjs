@@ -1,8 +1,13 @@
 // The cases of thread.slow.test.ts, each in its own process:   node thread-cases.mjs TITLE FIXTURES-JSON
 // A worker cannot load the TypeScript sources, so they use the built package. The process must exit by itself.
 import assert from 'node:assert/strict';
+import dns from 'node:dns';
+import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
+import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import nodeTls from 'node:tls';
+import { Worker } from 'node:worker_threads';
 import { StorageError } from '@raft/core';
 import { joinCluster } from '../dist/index.js';
 
@@ -36,7 +41,85 @@ async function keepsLock(options) {
   assert.equal(events.includes('lock_lost'), false);
 }
 
+const startWithTls = (more) => start({ id: '1', peers: { 1: addresses[0] }, directory, tls: { ...tls, ...more } });
+
+/** Returns the TLS version that a client with these options negotiates with the member, or 'refused'. */
+async function handshake(options) {
+  const [host, port] = addresses[0].split(':');
+  const lenient = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3', ciphers: 'DEFAULT', ecdhCurve: 'auto' };
+  const socket = nodeTls.connect({ ...tls, host, port: Number(port), ...lenient, ...options });
+  try {
+    await once(socket, 'secureConnect');
+    return socket.getProtocol();
+  } catch (error) {
+    assert.match(error.code, /^ERR_SSL_.*ALERT/);
+    return 'refused';
+  } finally {
+    socket.destroy();
+  }
+}
+
 const cases = {
+  async 'starts if dns.getDefaultResultOrder returns a function, as in Bun 1.3'() {
+    dns.getDefaultResultOrder = () => () => 'ipv6first';
+    const { app } = await start({ ephemeral: true, stateMachine });
+    assert.equal((await app.read(['defaults'])).order, 'ipv6first');
+  },
+
+  async 'reports a startup error if a terminating worker does not keep the process alive, as in Bun 1.3'() {
+    // oxlint-disable-next-line typescript/unbound-method -- It is called with its worker.
+    const { terminate } = Worker.prototype;
+    Worker.prototype.terminate = async function () {
+      const code = await terminate.call(this);
+      await sleep(100, undefined, { ref: false });
+      return code;
+    };
+    await assert.rejects(start({ directory: `${process.argv[1]}/data` }), StorageError);
+  },
+
+  async 'gives the worker the defaults of node:dns and node:net, and the environment'() {
+    const expected = { order: 'ipv4first', servers: [addresses[1]], autoSelect: false, attemptMs: 1234, zone: 'a' };
+    dns.setDefaultResultOrder(expected.order);
+    dns.setServers(expected.servers);
+    net.setDefaultAutoSelectFamily(expected.autoSelect);
+    net.setDefaultAutoSelectFamilyAttemptTimeout(expected.attemptMs);
+    process.env.TEST_ZONE = expected.zone;
+    const { app } = await start({ ephemeral: true, stateMachine });
+    assert.deepEqual(await app.read(['defaults']), expected);
+  },
+
+  async 'requires tls.DEFAULT_MIN_VERSION and DEFAULT_ECDH_CURVE'() {
+    nodeTls.DEFAULT_MIN_VERSION = 'TLSv1.3';
+    nodeTls.DEFAULT_ECDH_CURVE = 'P-256';
+    await startWithTls();
+    assert.equal(await handshake(), 'TLSv1.3');
+    assert.equal(await handshake({ maxVersion: 'TLSv1.2' }), 'refused');
+    assert.equal(await handshake({ ecdhCurve: 'X25519' }), 'refused');
+  },
+
+  async 'offers only the default TLS versions and ciphers'() {
+    nodeTls.DEFAULT_MAX_VERSION = 'TLSv1.2';
+    nodeTls.DEFAULT_CIPHERS = 'ECDHE-ECDSA-AES256-GCM-SHA384';
+    await startWithTls();
+    assert.equal(await handshake(), 'TLSv1.2');
+    assert.equal(await handshake({ ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' }), 'refused');
+  },
+
+  async 'prefers tls.minVersion to a lower tls.DEFAULT_MAX_VERSION'() {
+    nodeTls.DEFAULT_MAX_VERSION = 'TLSv1.2';
+    await startWithTls({ minVersion: 'TLSv1.3' });
+    assert.equal(await handshake(), 'TLSv1.3');
+  },
+
+  async 'trusts the CAs of tls.setDefaultCACertificates'() {
+    const { ca, ...own } = tls;
+    nodeTls.setDefaultCACertificates([ca]);
+    const peers = `1=${addresses[0]},2=${addresses[1]}`;
+    const options = { peers, clusterToken, tls: { ...own, clientAuth: 'token' } };
+    const all = await Promise.all(['1', '2'].map((id) => start({ ...options, id, directory: `${directory}/${id}` })));
+    await Promise.all(all.map(({ ready }) => ready({ timeoutMs: 30_000 })));
+  },
+
   async 'runs defineObjects with shared'() {
     const { app } = await start({
       directory,

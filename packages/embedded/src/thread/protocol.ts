@@ -5,6 +5,7 @@ import type { Link } from './link.js';
 import type { Portable } from './portable-errors.js';
 import type { SharedText } from './shared-text.js';
 import type { ClockReading, SharedTime } from './shared-time.js';
+import type { ThreadDefaults } from './thread-defaults.js';
 
 // The worker runs the same `Backend` as an application without `thread` would, and so can be the host or a guest of
 // `shared`. These calls carry that interface, the callbacks among the options, and the leases across the threads.
@@ -19,9 +20,7 @@ export interface Start {
   readonly owner: string;
   readonly maxBlockedMs: number;
   readonly clock: ClockReading;
-  /** The application's `node:dns` settings, which a worker does not inherit. */
-  readonly nameServers: readonly string[] | undefined;
-  readonly dnsOrder: 'ipv4first' | 'ipv6first' | 'verbatim' | undefined;
+  readonly defaults: ThreadDefaults;
 }
 
 export interface ClientRequest extends Pick<RequestOptions, 'timeoutMs' | 'receivingTimeoutMs'> {

@@ -1,11 +1,9 @@
-import dns from 'node:dns';
 import type { Worker } from 'node:worker_threads';
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { JobContext, NodeId, RaftError } from '@raft/core';
 import { bindContext, packageVersion, realTime } from '@raft/core/internal';
 import type { LeaseLostError } from '@raft/kv';
 import type { RenewalDelegate } from '@raft/kv/internal';
-import { customServers } from '@raft/net/internal';
 import type { Backend } from '../backend.js';
 import type { JoinOptions, ResolvedOptions } from '../options.js';
 import { WorkerConnector } from './channel.js';
@@ -15,6 +13,7 @@ import { fromPortable } from './portable-errors.js';
 import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
 import { newSharedText, readText } from './shared-text.js';
 import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
+import { readDefaults } from './thread-defaults.js';
 import { diskWaitMs, finishesWithin } from '../time-limit.js';
 
 /** A worker with the events that may occur before this module has loaded. */
@@ -33,13 +32,12 @@ export function startMessage(options: JoinOptions, resolved: ResolvedOptions, ow
   for (const [name, value] of Object.entries(rest)) checkPlain(name, value);
   return {
     owner,
-    nameServers: customServers(),
     packageVersion,
     options: rest,
     resolved: { ...common, members: members && hasDiscoverFunction ? { ...members, discover: [] } : members },
     hasDiscoverFunction,
     maxBlockedMs,
-    dnsOrder: dns.getDefaultResultOrder?.(),
+    defaults: readDefaults(resolved.tls),
   };
 }
 

@@ -1,4 +1,3 @@
-import dns from 'node:dns';
 import { parentPort } from 'node:worker_threads';
 import { InvalidArgumentError } from '@raft/core';
 import type { Channel, Logger, Timer } from '@raft/core';
@@ -23,6 +22,7 @@ import type {
   WorkerMethods,
 } from './protocol.js';
 import { alignClock } from './shared-time.js';
+import { applyDefaults } from './thread-defaults.js';
 import { startWatchdog } from './watchdog.js';
 
 /** Log lines wait in memory while the application's thread is blocked. Beyond this many, they are dropped. */
@@ -62,10 +62,9 @@ export class MemberWorker implements WorkerMethods {
         `cannot start the member's thread: version ${packageVersion} was installed after this process started; restart the process`,
       );
     }
-    const { hasDiscoverFunction, owner, maxBlockedMs, nameServers, dnsOrder } = start;
+    const { hasDiscoverFunction, owner, maxBlockedMs } = start;
     alignClock(start.clock);
-    if (nameServers !== undefined) dns.setServers(nameServers);
-    if (dnsOrder !== undefined) dns.setDefaultResultOrder(dnsOrder);
+    applyDefaults(start.defaults);
     const discover = ({ signal }: { readonly signal: AbortSignal }): Promise<readonly string[]> =>
       this.#link.call('discover', undefined, signal);
     const { members } = start.resolved;
