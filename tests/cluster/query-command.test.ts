@@ -98,8 +98,10 @@ it('passes each argument as typed, or rejects it', async () => {
   for (const word of ['{"id":1234567890123456789}', '["\\"",[-9007199254740993]]', '[1e999]'])
     expect(await echo(word)).toEqual(failed(2, 'too large for an exact number'));
   // cmd.exe turns '"42"' and '{"limit": 10}' into these.
-  for (const words of [`'42'`, `'{limit: 10}'`]) expect(await echo(words)).toEqual(failed(2, 'single quotes'));
-  expect(await echo(`'[x]done'`)).toEqual(printed(`{"result":["'[x]done'"]}`));
+  for (const words of [`'42'`, `'-1.10'`, `'{limit: 10}'`])
+    expect(await echo(words)).toEqual(failed(2, 'single quotes'));
+  const literals = [`'[x]done'`, `'1.2.3'`, `'10.0.0.1'`, `'007'`, `'1.'`, `'...'`];
+  expect(await echo(literals.join(' '))).toEqual(printed(JSON.stringify({ result: literals })));
   expect(await echo('ada --types json')).toEqual(failed(2, 'is not valid JSON'));
   expect(await echo('1 --types text')).toEqual(failed(2, 'must be string or json'));
   expect(await echo('1 --types string,string')).toEqual(failed(2, 'more types than'));

@@ -59,7 +59,7 @@ function parseArgument(word: string, type: ArgumentType | undefined, position: n
 
 /** cmd.exe passes `'"42"'` as `'42'`. Other shells remove the quotes, so there, other words in quotes are deliberate. */
 function hasShellQuotes(word: string): boolean {
-  return /^'(-?[\d.]+'|[[{][^']*)$/.test(word) || (process.platform === 'win32' && /^'.*'$/s.test(word));
+  return /^'(-?(0|[1-9]\d*)(\.\d+)?'|[[{][^']*)$/.test(word) || (process.platform === 'win32' && /^'.*'$/s.test(word));
 }
 
 function isUnsafe(value: number): boolean {
