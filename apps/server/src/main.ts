@@ -83,9 +83,10 @@ async function serve(line: CommandLine): Promise<number> {
     const notes = [unknown, settled?.note, ...warnings, ...describeRisks(options)].filter((note) => note !== undefined);
     return await runServer({ ...options, directory: settled?.directory ?? '' }, notes);
   } catch (error) {
-    // The missing value may be in a variable whose name is misspelled.
-    const isHelpful = error instanceof UsageError && hasMisspelledVariable(process.env);
-    throw isHelpful ? new UsageError(`${error.message}; ${unknown}`) : error;
+    if (!(error instanceof UsageError)) throw error;
+    // An invalid value may have absorbed a comment, and a missing one may be in a variable whose name is misspelled.
+    const causes = [...line.fileWarnings, ...(hasMisspelledVariable(process.env) ? [unknown] : [])];
+    throw causes.length > 0 ? new UsageError([error.message, ...causes].join('; ')) : error;
   }
 }
 

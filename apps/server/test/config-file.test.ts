@@ -125,6 +125,38 @@ describe('the --config file', () => {
     expect(line.warnings()).toEqual([expect.stringContaining('line 2 has a no-break space (U+00A0)')]);
   });
 
+  it.each([
+    ['// the first node\n{\n"id": "1"\n}', 1, '//'],
+    ['{\n  //"token": "secret",\n  "id": "1"\n}', 2, '//'],
+    ['{\n  "id": "1", // it\'s first\n  "data": "a"\n}', 2, '//'],
+    ['{\n  "data": "a // b",\n  "id": "1"// first\n}', 3, '//'],
+    ['{"id": "1"}\n// the end', 2, '//'],
+    ['/**\n * The first node\n */\n{"id": "1"}', 1, '/*'],
+    ['{\n  /* first */ "id": "1"\n}', 2, '/*'],
+    ['# a // b\n// first\nid: 1', 2, '//'],
+  ])('is rejected with the line of a JavaScript comment: %j', async (text, line, start) => {
+    await expect(read(text)).rejects.toHaveProperty(
+      'message',
+      `--config ${join(directory, 'raft.yaml')}: line ${line} has a ${start} comment, which JSON and YAML do not allow; use a # comment`,
+    );
+  });
+
+  it.each(['null // none', '1/* first */'])('keeps a comment that is part of the value %s, and warns', async (data) => {
+    const line = await read(`{\n"data": ${data}\n}`);
+    expect(line.raw(text('data', ''))).toBe(data);
+    expect(line.warnings()).toEqual([expect.stringMatching(/line 2 has a \/[/*] comment/)]);
+  });
+
+  it.each([
+    'data: //server/share',
+    'data: /a//b/*',
+    'discover: srv://a.example',
+    '{"data": "a // b /* c */"}',
+    '{\n"id": "1", # a // b\n"http-hosts": ["a",],\n}',
+  ])('is accepted without a warning: %j', async (text) => {
+    expect((await read(text)).fileWarnings).toEqual([]);
+  });
+
   it('is rejected with the line of another Unicode space', async () => {
     await expect(read('id:\u30001')).rejects.toThrow('line 1 has a Unicode space (U+3000)');
   });

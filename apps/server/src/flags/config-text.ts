@@ -3,11 +3,11 @@ import { startCommand } from '@raft/cli/internal';
 import type { Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { secretFiles } from './config-file.js';
-import { checkingSpaces } from './config-spaces.js';
+import { checkingPitfalls } from './config-pitfalls.js';
 import { readYaml } from './config-yaml.js';
 import type { YamlMap, YamlScalar, YamlValue } from './config-yaml.js';
 
-export { spaceWarning } from './config-spaces.js';
+export { pitfallWarnings } from './config-pitfalls.js';
 
 const peersExample = 'lines such as "1: host:port", or a list of maps with "id" and "address"';
 
@@ -22,7 +22,7 @@ export function parseConfig(
   flags: readonly Flag[],
   onNull?: (flag: Flag) => void,
 ): ReadonlyMap<string, string> {
-  return checkingSpaces(text, () => settingsOf(readYaml(text, source), source, flags, onNull));
+  return checkingPitfalls(text, source, () => settingsOf(readYaml(text, source), source, flags, onNull));
 }
 
 function settingsOf(

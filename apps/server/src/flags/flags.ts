@@ -21,7 +21,7 @@ export async function readFlags(
   if (file === undefined) return line;
   const source = `${file.name} ${file.path}`;
   // Loaded on demand, because most servers start without a config file.
-  const { parseConfig, spaceWarning } = await import('./config-text.js');
+  const { parseConfig, pitfallWarnings } = await import('./config-text.js');
   const security = Object.values(program.groups['Security'] ?? {});
   const warnings: string[] = [];
   // A template renders a missing variable as null, which would silently turn a protection off.
@@ -34,8 +34,7 @@ export async function readFlags(
   };
   const content = readConfig(file.path, source);
   const values = [...parseConfig(content, source, configurableFlags(program), onNull)];
-  const spaces = spaceWarning(content, source);
-  if (spaces !== undefined) warnings.push(spaces);
+  warnings.push(...pitfallWarnings(content, source));
   return line.withDefaults(
     values.map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
     warnings,

@@ -27,8 +27,9 @@ export class CommandLine {
   readonly env: Environment;
   /** The flags that the command accepts. */
   readonly flags: readonly Flag[];
+  /** Warnings about the config file. Unlike {@link warnings}, they are available even if a value is invalid. */
+  readonly fileWarnings: readonly string[];
   readonly #settings: ReadonlyMap<string, Setting>;
-  readonly #warnings: readonly string[];
 
   constructor(
     parts: Pick<CommandLine, 'command' | 'words' | 'rest' | 'env' | 'flags'>,
@@ -41,7 +42,7 @@ export class CommandLine {
     this.env = parts.env;
     this.flags = parts.flags;
     this.#settings = settings;
-    this.#warnings = warnings;
+    this.fileWarnings = warnings;
   }
 
   /** Returns the value of a flag, or its default. Throws {@link UsageError}. */
@@ -96,12 +97,12 @@ export class CommandLine {
       const given = this.raw(flag);
       return given === undefined ? [] : (flag.warn?.(plainValue(given), this.source(flag)) ?? []);
     });
-    return [...this.#warnings, ...ofFlags];
+    return [...this.fileWarnings, ...ofFlags];
   }
 
   /** Adds settings of lower precedence, and warnings about their source. */
   withDefaults(settings: Iterable<readonly [string, Setting]>, warnings: readonly string[]): CommandLine {
-    return new CommandLine(this, new Map([...settings, ...this.#settings]), [...this.#warnings, ...warnings]);
+    return new CommandLine(this, new Map([...settings, ...this.#settings]), [...this.fileWarnings, ...warnings]);
   }
 }
 
