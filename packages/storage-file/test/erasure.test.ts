@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { fileStorage } from '@raft/storage-file';
+import type { OpenMode } from '@raft/storage-file';
 import { contentOf, entry, identity } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
 
@@ -146,6 +147,31 @@ test('appends do not wait for the new segment', async () => {
   await storage.append({ entries: [entry(2, 1)] });
   release();
   await storage.close();
+});
+
+test('survives a crash if the removal is due while an append starts a segment', async () => {
+  const advance = controlTime();
+  const { create, disk, idle } = setUp();
+  const fileSystem = disk.fileSystem();
+  const storage = create({
+    async open(path: string, mode: OpenMode) {
+      const file = await fileSystem.open(path, mode);
+      return path.endsWith('2.log') ? { ...file, write: () => new Promise(() => {}) } : file;
+    },
+  });
+  await storage.open(identity);
+  await storage.append({ entries: [secret] });
+  await storage.compact(1);
+  await storage.close();
+  await storage.open(identity);
+  void storage.append({ entries: [entry(2, 1, 200 * KiB)] });
+  await idle();
+  advance(10_000);
+  await idle();
+  disk.crash();
+  const again = create();
+  expect(await again.open(identity)).toMatchObject({ firstIndex: 2, lastIndex: 1 });
+  await again.close();
 });
 
 // A small append competes with the early rotation. A large one needs a new segment at the same time.
