@@ -2,6 +2,8 @@
 export { guard, guardLogger, isThenable, logFailure, requireSync } from './util/callbacks.js';
 export { calleeTimeoutMs } from './util/callee-timeout.js';
 export { clockOf, internalsOf } from './node/internals.js';
+export { heapUsage } from './observe/heap.js';
+export type { HeapUsage } from './observe/heap.js';
 export { instrumentsOf } from './observe/instruments.js';
 export type { HistogramCounts, Instruments, MachineMetric } from './observe/instruments.js';
 export { clusterTables, clusterVersion } from './observe/cluster-version.js';

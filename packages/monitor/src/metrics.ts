@@ -1,4 +1,5 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
+import { heapUsage } from '@raft/core/internal';
 import type { Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
 import type PromClient from 'prom-client';
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
@@ -100,6 +101,16 @@ export class Metrics {
         ({ replicationStalled }) => Number(replicationStalled === true),
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
+      gauge(
+        'heap_live_bytes',
+        "JavaScript heap in use in the node's thread after the last major garbage collection, or 0",
+        () => heapUsage()?.liveBytes ?? 0,
+      ),
+      gauge(
+        'heap_limit_bytes',
+        "Limit of the old generation of the JavaScript heap in the node's thread, or 0",
+        () => heapUsage()?.limitBytes ?? 0,
+      ),
       gauge(
         'differing_members',
         'Number of members whose state differs, as of the last check',

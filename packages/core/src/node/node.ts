@@ -13,6 +13,7 @@ import {
 import type { RaftError } from '../errors.js';
 import { silent } from '../logger.js';
 import type { JobContext } from '../job.js';
+import { watchHeap } from '../observe/heap.js';
 import { Instruments } from '../observe/instruments.js';
 import type { CommandVersions, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
@@ -119,6 +120,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   /** Ends the work that `StateMachine.attach` started. */
   #detach: (() => unknown) | undefined;
   #stopAlarms: (() => void) | undefined;
+  #unwatchHeap: (() => void) | undefined;
 
   constructor(options: RaftNodeOptions<Command, Result, Query, Answer>) {
     // `validateParts` reports a missing state machine.
@@ -211,6 +213,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     }
     this.#state = 'starting';
     this.#subscriptions.observe();
+    // A simulation must log the same lines in every run.
+    if (this.#options.clock === systemClock()) this.#unwatchHeap = watchHeap(this.#given.logger, this.#options.logger);
     this.#startup = this.#prepare();
     try {
       this.#run(await this.#startup);
@@ -332,6 +336,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     this.#state = 'stopped';
     membershipControls.delete(this);
     this.#stopAlarms?.();
+    this.#unwatchHeap?.();
     this.#detachMachine();
     this.#driver?.control.manager?.stop();
     if (wasRunning) this.#driver?.detach({ isClean });

@@ -1,3 +1,4 @@
+import { heapUsage } from '@raft/core/internal';
 import type { Instruments } from '@raft/core/internal';
 import { appOf, withoutApp } from './app.js';
 import type { LiveNode, LiveReport } from './report.js';
@@ -22,6 +23,7 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
         ...(otherClusters > 0 && { otherClusters }),
         waitingFor: own.autopilot?.waitingFor,
         app: appOf(Object.keys(own.membership.addresses), nodes),
+        heap: heapUsage(),
         store: instruments.machineOverview?.(showNames),
       };
     },

@@ -1,4 +1,5 @@
 import type { StateMachineVersion } from '@raft/core';
+import type { HeapUsage } from '@raft/core/internal';
 import type { ServerStatus } from '@raft/service';
 
 /** The node status fields that the page displays. */
@@ -33,6 +34,8 @@ export interface LiveReport {
   readonly waitingFor?: string | undefined;
   /** Present if a member runs a definition with a `version`. */
   readonly app?: AppReport | undefined;
+  /** The reporting node's heap, once it has been measured. */
+  readonly heap?: HeapUsage | undefined;
   /** See `Instruments.machineOverview`. */
   readonly store?: object | undefined;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */

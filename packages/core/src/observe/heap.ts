@@ -1,0 +1,148 @@
+import type { Logger } from '../logger.js';
+import { realTime } from '../util/real-time.js';
+
+/** The old generation of this thread's JavaScript heap. V8 ends the thread when its live data exceeds the limit. */
+export interface HeapUsage {
+  /** The size after the last major garbage collection. */
+  readonly liveBytes: number;
+  readonly limitBytes: number;
+  /** True from `heap_high` until `heap_normal`. */
+  readonly isHigh: boolean;
+}
+
+interface Collection {
+  readonly startTime: number;
+  readonly duration: number;
+  readonly detail: { readonly kind: number };
+}
+
+interface Builtins {
+  readonly 'node:v8': {
+    getHeapStatistics(): { heap_size_limit: number };
+    getHeapSpaceStatistics(): { space_name: string; space_used_size: number }[];
+  };
+  readonly 'node:perf_hooks': {
+    readonly constants: { readonly NODE_PERFORMANCE_GC_MAJOR: number };
+    readonly PerformanceObserver: new (listener: (list: { getEntries(): Collection[] }) => void) => {
+      observe(options: { type: 'gc' }): void;
+      disconnect(): void;
+    };
+  };
+  readonly 'node:worker_threads': { readonly resourceLimits: { readonly maxYoungGenerationSizeMb?: number } };
+}
+
+interface Process {
+  readonly versions?: Readonly<Record<string, string>>;
+  readonly execArgv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
+}
+
+const MiB = 2 ** 20;
+/** V8 collects when half of the free space is used, so the first measurement above 70% is at about 85% or less. */
+const HIGH_SHARE = 0.7;
+const NORMAL_SHARE = 0.6;
+/** About the fastest rate at which a thread can add garbage to the old generation. */
+const GARBAGE_BYTES_PER_MS = MiB;
+const CONFIRM_MS = 5000;
+/** The largest young generation that V8 chooses without a flag. */
+const MAX_DEFAULT_YOUNG_MIB = 192;
+
+/** All nodes in a thread share its heap, so they share one observer. */
+const watchers = new Set<readonly [key: unknown, logger: Logger]>();
+let stopObserving: (() => void) | undefined;
+let usage: HeapUsage | undefined;
+
+/** Undefined unless a node is watching the heap and a major collection has been measured. */
+export function heapUsage(): HeapUsage | undefined {
+  return usage;
+}
+
+/** Warns when live data nears the heap limit, once for each distinct `key`. Returns a function that stops watching. */
+export function watchHeap(key: unknown, logger: Logger): () => void {
+  const watcher = [key, logger] as const;
+  watchers.add(watcher);
+  stopObserving ??= observe();
+  return () => {
+    watchers.delete(watcher);
+    if (watchers.size > 0) return;
+    stopObserving?.();
+    stopObserving = usage = undefined;
+  };
+}
+
+function observe(): (() => void) | undefined {
+  const { process } = globalThis as { process?: Process };
+  // Bun and Deno imitate these modules, but their collections and limits are not those of Node.js.
+  const { node, bun, deno } = process?.versions ?? {};
+  if (process?.getBuiltinModule === undefined || node === undefined || (bun ?? deno) !== undefined) return undefined;
+  const v8 = process.getBuiltinModule('node:v8');
+  const { PerformanceObserver, constants } = process.getBuiltinModule('node:perf_hooks');
+  const limitBytes = oldGenerationLimit(process);
+  const live = new LiveSize(limitBytes);
+  const observer = new PerformanceObserver((list) => {
+    const major = list.getEntries().findLast(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR);
+    if (major === undefined) return;
+    const spaces = v8.getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('new_'));
+    const usedBytes = spaces.reduce((bytes, space) => bytes + space.space_used_size, 0);
+    record(live.estimate(usedBytes, major.startTime + major.duration, realTime.now()), limitBytes);
+  });
+  observer.observe({ type: 'gc' });
+  return () => observer.disconnect();
+}
+
+/**
+ * Node.js reports a collection only after the running task, which may have made more garbage since, so a sample is only
+ * an upper bound. Growth counts if such garbage cannot explain it, or if all samples over a few seconds show it.
+ * (`v8.GCProfiler` has exact sizes, but it writes kilobytes of JSON for every minor collection.)
+ */
+export class LiveSize {
+  #bytes: number;
+  #window: { readonly since: number; lowestBytes: number } | undefined;
+
+  constructor(limitBytes: number) {
+    // The first sample is believed up to a size that cannot cause a warning.
+    this.#bytes = limitBytes / 2;
+  }
+
+  estimate(usedBytes: number, collectedAt: number, now: number): number {
+    let atLeastBytes = Math.round(usedBytes - (now - collectedAt) * GARBAGE_BYTES_PER_MS);
+    const window = (this.#window ??= { since: now, lowestBytes: usedBytes });
+    window.lowestBytes = Math.min(window.lowestBytes, usedBytes);
+    if (now - window.since >= CONFIRM_MS) {
+      atLeastBytes = Math.max(atLeastBytes, window.lowestBytes);
+      this.#window = { since: now, lowestBytes: usedBytes };
+    }
+    return (this.#bytes = Math.min(usedBytes, Math.max(this.#bytes, atLeastBytes)));
+  }
+}
+
+/** V8 reports only the sum of both generations' limits, and in a small heap the young one can be the larger part. */
+function oldGenerationLimit(process: Process): number {
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ').replaceAll('_', '-');
+  const flagMiB = (name: string): number =>
+    Number([...flags.matchAll(new RegExp(`-max-${name}-space-size="?(\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
+  const totalMiB = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / MiB;
+  // The main thread does not report its default, which is a few percent of the total.
+  const { maxYoungGenerationSizeMb = 0 } = process.getBuiltinModule('node:worker_threads').resourceLimits;
+  // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
+  const youngMiB = 3 * 2 ** Math.ceil(Math.log2(flagMiB('semi') || maxYoungGenerationSizeMb / 3));
+  // An application may have changed NODE_OPTIONS for its child processes, so the flag has to fit the total.
+  const oldMiB = flagMiB('old');
+  const fits = oldMiB > 0 && oldMiB < totalMiB && totalMiB - oldMiB <= Math.max(youngMiB, MAX_DEFAULT_YOUNG_MIB);
+  return MiB * (fits ? oldMiB : youngMiB < totalMiB ? totalMiB - youngMiB : totalMiB);
+}
+
+function record(liveBytes: number, limitBytes: number): void {
+  const wasHigh = usage?.isHigh === true;
+  const isHigh = liveBytes >= limitBytes * (wasHigh ? NORMAL_SHARE : HIGH_SHARE);
+  usage = { liveBytes, limitBytes, isHigh };
+  if (isHigh === wasHigh) return;
+  const [live, limit] = [liveBytes, limitBytes].map((bytes) => Math.round(bytes / MiB));
+  const size = `the JavaScript heap holds ${live} of ${limit} MiB after garbage collection`;
+  const warning = `${size}, counting all data in this thread; this node crashes if the heap fills, and so do the other members if the replicated state is the cause; free memory, or raise node --max-old-space-size`;
+  for (const logger of new Map(watchers).values()) {
+    if (isHigh) logger('warn', warning, { event: 'heap_high', liveBytes, limitBytes });
+    else logger('info', size, { event: 'heap_normal', liveBytes, limitBytes });
+  }
+}
