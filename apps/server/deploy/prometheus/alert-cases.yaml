@@ -470,3 +470,21 @@ tests:
       - { series: 'raft_deploy_held{job="raft", instance="b"}', values: '0x60' }
     promql_expr_test:
       - { expr: *firing, eval_time: 45m, exp_samples: [] }
+  - name: a heap that stays full fires an alert, unlike a short peak or a heap that is not measured
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft", instance="a"}', values: '1x10' }
+      - { series: 'raft_term{job="raft", instance="a"}', values: '3x10' }
+      - { series: 'raft_heap_live_bytes{job="raft", instance="a"}', values: '69 69 75x4 30x4' }
+      - { series: 'raft_heap_limit_bytes{job="raft", instance="a"}', values: '100x10' }
+      - { series: 'raft_heap_live_bytes{job="raft", instance="b"}', values: '69x3 90 69x5' }
+      - { series: 'raft_heap_limit_bytes{job="raft", instance="b"}', values: '100x10' }
+      - { series: 'raft_heap_live_bytes{job="raft", instance="c"}', values: '0x10' }
+      - { series: 'raft_heap_limit_bytes{job="raft", instance="c"}', values: '0x10' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 3m, exp_samples: [] }
+      - expr: *firing
+        eval_time: 4m30s
+        exp_samples:
+          - { labels: '{alertname="RaftHeapHigh", job="raft", instance="a"}', value: 1 }
+      - { expr: *firing, eval_time: 7m, exp_samples: [] }

@@ -72,6 +72,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} is overloaded or has a full or unresponsive disk, and will not act as leader.'
+      # A migration or a snapshot can raise the live size for a short time.
+      - alert: RaftHeapHigh
+        expr: raft_heap_live_bytes / raft_heap_limit_bytes >= 0.7
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The JavaScript heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. If the replicated state is the cause, all members will crash together. Free memory, or raise node --max-old-space-size. See docs/operations/monitoring.md#heap.'
       - alert: RaftPeerLags
         expr: raft_peer_lag_entries > 10000
         for: 5m
