@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { findHeapProblems } from '../src/live/app-problems.js';
 import { follow } from '../src/live/flows.js';
 import { addSample } from '../src/live/history.js';
 import type { Sample } from '../src/live/history.js';
@@ -237,4 +238,12 @@ it('names the members and commands whose results differ, before it advises a rep
   ]);
   expect(problems[0]!(zh)).toMatch(/节点 2 .*7,000.*hold/);
   expect(problems[2]!(zh)).toContain('docs/library/edited-commands.md');
+});
+
+it("charts the serving node's heap, and warns while it is almost full", () => {
+  const heap = { liveBytes: 300, limitBytes: 400, isHigh: true };
+  expect(addSample([], { ...report(), heap }, 0)).toMatchObject([{ heap }]);
+  expect(say(findHeapProblems({ ...report(), heap }))).toContain('heap of node 1 is 75% full');
+  expect(findHeapProblems({ ...report(), heap: { ...heap, liveBytes: 100, isHigh: false } })).toEqual([]);
+  expect(findHeapProblems(report())).toEqual([]);
 });

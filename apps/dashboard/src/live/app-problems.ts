@@ -14,3 +14,10 @@ export function findAppProblems(report: LiveReport): Say[] {
   if (isHeld) all.push((say) => say.deployHeld(latest));
   return all;
 }
+
+/** Warns while the serving node's heap is almost full. */
+export function findHeapProblems(report: LiveReport): Say[] {
+  const { heap, self } = report;
+  if (heap?.isHigh !== true || self === undefined) return [];
+  return [(say) => say.heapHigh(nameOf(self, report), Math.round((100 * heap.liveBytes) / heap.limitBytes))];
+}

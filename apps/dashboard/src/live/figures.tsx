@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { Sample } from './history.js';
 import type { LiveWords } from './words.en.js';
 
-/** Shows throughput, latency and follower lag, each with a sparkline of up to ten minutes. */
+/** Shows throughput, latency, follower lag and heap size, each with a sparkline of up to ten minutes. */
 export function Figures({
   history,
   words,
@@ -10,6 +10,7 @@ export function Figures({
   readonly history: readonly Sample[];
   readonly words: LiveWords;
 }): JSX.Element {
+  const limitBytes = history.at(-1)?.heap?.limitBytes;
   return (
     <section class="figures">
       <Figure
@@ -21,6 +22,16 @@ export function Figures({
       />
       <Figure name={words.p99} history={history} words={words} read={({ p99 }) => p99} show={words.ms} />
       <Figure name={words.lag} history={history} words={words} read={({ lag }) => lag} show={words.count} />
+      {limitBytes !== undefined && (
+        <Figure
+          name={words.heapOf(words.bytes(limitBytes))}
+          history={history}
+          words={words}
+          read={({ heap }) => heap?.liveBytes}
+          show={words.bytes}
+          top={limitBytes}
+        />
+      )}
     </section>
   );
 }
@@ -31,11 +42,13 @@ interface FigureProps {
   readonly words: LiveWords;
   readonly read: (sample: Sample) => number | undefined;
   readonly show: (value: number) => string;
+  /** The value at the top of the sparkline. Default: the peak. */
+  readonly top?: number;
 }
 
 const [width, height] = [300, 40];
 
-function Figure({ name, history, words, read, show }: FigureProps): JSX.Element {
+function Figure({ name, history, words, read, show, top }: FigureProps): JSX.Element {
   const last = history.at(-1);
   const value = last && read(last);
   const most = Math.max(...history.map((sample) => read(sample) ?? 0), 0);
@@ -47,7 +60,7 @@ function Figure({ name, history, words, read, show }: FigureProps): JSX.Element 
     const each = read(sample);
     const x = width * (1 - (end - sample.at) / (minutes * 60_000));
     if (each === undefined) runs.push([]);
-    else runs.at(-1)?.push(`${x.toFixed(1)} ${(height - 1 - (height - 4) * (each / (most || 1))).toFixed(1)}`);
+    else runs.at(-1)?.push(`${x.toFixed(1)} ${(height - 1 - (height - 4) * (each / (top ?? (most || 1)))).toFixed(1)}`);
   }
   return (
     <div class="figure">

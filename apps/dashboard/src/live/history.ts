@@ -1,13 +1,14 @@
 import { lagOf, leaderOf } from './report.js';
 import type { LiveReport } from './report.js';
 
-/** Throughput, latency and lag at one point in time. Unknown values are undefined. */
+/** Throughput, latency, lag and heap size at one point in time. Unknown values are undefined. */
 export interface Sample {
   readonly at: number;
   readonly commitIndex: number;
   readonly writes: number | undefined;
   readonly p99: number | undefined;
   readonly lag: number | undefined;
+  readonly heap: LiveReport['heap'];
 }
 
 const historyMs = 600_000;
@@ -29,6 +30,7 @@ export function addSample(history: readonly Sample[], report: LiveReport, at: nu
     writes: isNext ? ((commitIndex - last.commitIndex) * 1000) / (at - last.at) : undefined,
     p99: Math.max(0, ...known.map(({ writeP99Ms = 0 }) => writeP99Ms)) || undefined,
     lag: leader && Math.max(...report.nodes.map((node) => lagOf(node, leader))),
+    heap: report.heap,
   };
   return [...history.filter((one) => one.at > at - historyMs), sample];
 }

@@ -5,7 +5,7 @@ import type { Selection } from '../picture/selection.js';
 import { useWidth } from '../picture/width.js';
 import { PreferenceButtons, useLanguage } from '../preferences.js';
 import { languages } from '../words/language.js';
-import { findAppProblems } from './app-problems.js';
+import { findAppProblems, findHeapProblems } from './app-problems.js';
 import { Application } from './application.js';
 import { Controls } from './controls.js';
 import { useFeed } from './feed.js';
@@ -155,7 +155,7 @@ interface ClusterHealth {
 function healthOf(report: LiveReport): ClusterHealth {
   const wrong = findProblems(report);
   const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
-  const warnings = [...findAppProblems(report), ...inStore, ...findSkippedChecks(report)];
+  const warnings = [...findHeapProblems(report), ...findAppProblems(report), ...inStore, ...findSkippedChecks(report)];
   if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...warnings] };
   if (warnings.length > 0) return { state: 'attention', messages: warnings };
   return { state: 'well', messages: [(say) => say.healthy(report.nodes.length)] };

@@ -13,6 +13,8 @@ export interface LiveReport {
   readonly waitingFor?: string;
   /** Present if a member runs a definition with a `version`. */
   readonly app?: AppReport;
+  /** The serving node's JavaScript heap, once it has been measured. */
+  readonly heap?: { readonly liveBytes: number; readonly limitBytes: number; readonly isHigh: boolean };
   /** Present if the nodes run the key-value store. */
   readonly store?: StoreOverview;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */

@@ -14,6 +14,7 @@ export const words = {
   writes: 'writes per second',
   p99: 'write latency (p99)',
   lag: 'max follower lag (entries)',
+  heapOf: (limit: string) => `of ${limit} heap (this node)`,
   unknown: '–',
   count,
   ms: (ms: number) => `${ms < 10 ? ms.toFixed(1) : count(Math.round(ms))} ms`,
@@ -153,6 +154,8 @@ export const words = {
   isOverdue: (job: string) => `Job ${job} is overdue.`,
   hasFailed: (job: string) => `The last run of job ${job} failed.`,
   lowMemory: (percent: number) => `The store uses ${percent}% of its memory limit.`,
+  heapHigh: (id: string, percent: number) =>
+    `The JavaScript heap of node ${id} is ${percent}% full. Free memory, or raise node --max-old-space-size.`,
   alarmsFail: (alarms: number) =>
     `${alarms === 1 ? '1 alarm is' : `${count(alarms)} alarms are`} failing. See alarm_failed in the leader's log.`,
   deployWaits: (version: number, ids: readonly string[]) =>

@@ -14,6 +14,7 @@ export const words: LiveWords = {
   writes: '每秒写入次数',
   p99: '写入延迟（p99）',
   lag: '跟随者最大落后量（条目）',
+  heapOf: (limit) => `堆内存，上限 ${limit}（本节点）`,
   unknown: '–',
   count,
   ms: (ms) => `${ms < 10 ? ms.toFixed(1) : count(Math.round(ms))} 毫秒`,
@@ -138,6 +139,8 @@ export const words: LiveWords = {
   isOverdue: (job) => `任务 ${job} 已逾期。`,
   hasFailed: (job) => `任务 ${job} 上次运行失败。`,
   lowMemory: (percent) => `存储已使用内存上限的 ${percent}%。`,
+  heapHigh: (id, percent) =>
+    `节点 ${id} 的 JavaScript 堆已使用 ${percent}%。请释放内存，或调高 node --max-old-space-size。`,
   alarmsFail: (alarms) => `${count(alarms)} 个定时器（alarm）执行失败。请查看领导者日志中的 alarm_failed。`,
   deployWaits: (version, ids) => `正在等待节点 ${ids.join('、')}，之后才能切换到版本 ${version}。`,
   deployHeld: (version) => `已通过 automatic: false 暂缓切换到版本 ${version}。`,
