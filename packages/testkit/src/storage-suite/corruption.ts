@@ -2,7 +2,18 @@ import assert from 'node:assert/strict';
 import { seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { currentSnapshot } from './stored-snapshot.js';
-import { assertLog, assertRejects, batch, codeOf, commands, opened, plain, reopened, takeSnapshot } from './world.js';
+import {
+  assertLog,
+  assertRejects,
+  batch,
+  codeOf,
+  commands,
+  opened,
+  openedInTerm,
+  plain,
+  reopened,
+  takeSnapshot,
+} from './world.js';
 import type { DamagedPart, StorageCase, StorageWorld } from './world.js';
 
 const count = 30;
@@ -52,7 +63,7 @@ export const damageCases: readonly StorageCase[] = [
     name: 'a corrupt log entry is detected at open or on read',
     needs: 'damage',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       for (const entry of commands(1, count, 1, entryBytes)) await storage.append(batch([entry]));
       await storage.close();
       await damage(world, 'log');
@@ -63,7 +74,7 @@ export const damageCases: readonly StorageCase[] = [
     name: 'a corrupt snapshot is detected on read and can be replaced',
     needs: 'damage',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 3);
       const whole = noise(3_000_000);
       await storage.append(batch(commands(1, 5, 3)));
       await takeSnapshot(storage, 3, [whole]);

@@ -4,7 +4,17 @@ import type { Storage } from '@raft/core';
 import { Content } from '../simulator/shared/content.js';
 import { applyStep, applyToModel, assertHolds, assertHoldsOneOf, randomStep } from './model.js';
 import { readAll } from './stored-snapshot.js';
-import { assertLog, batch, commands, opened, pattern, snapshotMeta, takeSnapshot } from './world.js';
+import {
+  assertLog,
+  batch,
+  commands,
+  opened,
+  openedInTerm,
+  pattern,
+  snapshotAt,
+  snapshotMeta,
+  takeSnapshot,
+} from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
 
 async function crashed(world: StorageWorld): ReturnType<typeof opened> {
@@ -42,6 +52,8 @@ async function randomWalk(world: StorageWorld, seed: number): Promise<void> {
       // A crash may reject the steps in flight, which does not fail the test.
       done.catch(() => undefined);
       steps.push(done);
+      // A node compacts or resets its log only after the snapshot and the compacted entries are durable.
+      if ('snapshot' in step) await Promise.all(steps);
     }
     await steps[Math.floor(random() * (steps.length + 1))];
     const certain = acknowledged;
@@ -91,12 +103,13 @@ export const crashCases: readonly StorageCase[] = [
     name: 'acknowledged truncations and resets survive a crash',
     needs: 'crash',
     async run(world) {
-      let { storage, restored } = await opened(world);
+      let { storage, restored } = await openedInTerm(world, 3);
       await storage.append(batch(commands(1, 20, 1)));
       await storage.append(batch(commands(11, 12, 2), { truncateFrom: 11 }));
       ({ storage, restored } = await crashed(world));
       assert.equal(restored.lastIndex, 12);
       await assertLog(storage, [...commands(1, 10, 1), ...commands(11, 12, 2)]);
+      await snapshotAt(storage, 40, 2);
       await storage.append(batch(commands(41, 42, 3), { resetTo: { index: 40, term: 2 } }));
       ({ storage, restored } = await crashed(world));
       assert.equal(restored.firstIndex, 41);
@@ -108,8 +121,9 @@ export const crashCases: readonly StorageCase[] = [
     name: 'entries retained by a compaction survive a crash',
     needs: 'crash',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       for (let index = 1; index <= 60; index++) await storage.append(batch(commands(index, index, 1, 4000)));
+      await snapshotAt(storage, 50, 1);
       await storage.compact(50);
       const again = await crashed(world);
       assert.ok(again.restored.firstIndex <= 51);

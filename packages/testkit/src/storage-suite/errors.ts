@@ -1,5 +1,17 @@
 import assert from 'node:assert/strict';
-import { assertLog, assertRejects, batch, command, commands, identity, opened, snapshotMeta } from './world.js';
+import {
+  assertLog,
+  assertRejects,
+  batch,
+  command,
+  commands,
+  identity,
+  inTerm,
+  opened,
+  openedInTerm,
+  snapshotAt,
+  snapshotMeta,
+} from './world.js';
 import type { StorageCase } from './world.js';
 
 /** Cases for rejected calls, after which the storage must stay usable. */
@@ -7,8 +19,9 @@ export const errorCases: readonly StorageCase[] = [
   {
     name: 'rejects batches that do not continue the log, and stays usable',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       await storage.append(batch(commands(1, 3, 1)));
+      await snapshotAt(storage, 1, 1);
       await storage.compact(1);
       const wrong = {
         'entry 5': batch([command(5, 1)]),
@@ -48,7 +61,7 @@ export const errorCases: readonly StorageCase[] = [
       await assertClosed('before open');
       await storage.close();
       await storage.open(identity);
-      await storage.append(batch(commands(1, 1, 1)));
+      await storage.append(batch(commands(1, 1, 1), inTerm(1)));
       await Promise.all([storage.close(), storage.close()]);
       await storage.close();
       await assertClosed('after close');
@@ -57,7 +70,7 @@ export const errorCases: readonly StorageCase[] = [
   {
     name: 'rejects a second open, and the first one stays usable',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const second = world.storage();
       await assertRejects(second.open(identity), 'RAFT_STORAGE_IN_USE', 'a second open');
       await storage.append(batch(commands(1, 2, 1)));
@@ -67,7 +80,7 @@ export const errorCases: readonly StorageCase[] = [
   {
     name: 'reads in flight at close finish or reject with RAFT_STORAGE_CLOSED',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       await storage.append(batch(commands(1, 50, 1, 2000)));
       const calls: Promise<unknown>[] = [
         ...commands(51, 60, 1, 2000).map((entry) => storage.append(batch([entry]))),

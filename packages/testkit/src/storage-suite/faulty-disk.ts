@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { RaftError } from '@raft/core';
-import type { LogBatch, Storage } from '@raft/core';
+import type { LogBatch, SnapshotMeta, Storage } from '@raft/core';
 import { Content } from '../simulator/shared/content.js';
 import { assertHoldsOneOf } from './model.js';
 import { readAll } from './stored-snapshot.js';
 import { batch, command, commands, opened, pattern, snapshotMeta } from './world.js';
 import type { DiskFault, FaultyDisk, StorageCase, StorageWorld } from './world.js';
 
-type DiskStep = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: number };
+type DiskStep = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: SnapshotMeta };
 
 const snapshotBytes = 1_200_000;
 
@@ -20,11 +20,11 @@ const steps: readonly DiskStep[] = [
   {
     append: batch(commands(5, 8, 2, 9000), { truncateFrom: 5, hardState: { term: 2, votedFor: 'n2', commitIndex: 4 } }),
   },
-  { snapshot: 4 },
+  { snapshot: snapshotMeta(4, 1) },
   { compact: 3 },
   { append: batch(commands(9, 16, 2, 9000)) },
   { append: batch([], { truncateFrom: 15 }) },
-  { snapshot: 12 },
+  { snapshot: snapshotMeta(12, 2) },
   { compact: 12 },
   { append: batch(commands(15, 16, 3, 100), { hardState: { term: 3, votedFor: undefined, commitIndex: 12 } }) },
 ];
@@ -48,7 +48,7 @@ async function run(world: StorageWorld, disk: FaultyDisk, todo: readonly DiskSte
     for (const step of todo) {
       while (!(await isDone(storage, step))) assert.ok(++refusals <= 3, new RaftError('RAFT_STORAGE_FULL', 'full'));
       acknowledged++;
-      if ('snapshot' in step) ({ snapshot } = step);
+      if ('snapshot' in step) snapshot = step.snapshot.index;
     }
     await storage.close();
   };
@@ -76,9 +76,9 @@ async function isDone(storage: Storage, step: DiskStep): Promise<boolean> {
 async function doStep(storage: Storage, step: DiskStep): Promise<void> {
   if ('append' in step) return storage.append(step.append);
   if ('compact' in step) return storage.compact(step.compact);
-  const writer = await storage.createSnapshot(snapshotMeta(step.snapshot));
+  const writer = await storage.createSnapshot(step.snapshot);
   try {
-    await writer.write(pattern(snapshotBytes, step.snapshot));
+    await writer.write(pattern(snapshotBytes, step.snapshot.index));
     await writer.commit();
   } catch (error) {
     await writer.abort().catch(() => undefined);
@@ -128,7 +128,8 @@ async function verify(world: StorageWorld, outcome: RunOutcome, what: string): P
     assert.ok(data.equals(pattern(snapshotBytes, index)), `${what}: snapshot ${index} has the wrong data`);
     await reader.close();
   }
-  await storage.append(batch([command(restored.lastIndex + 1, 9)]));
+  const hardState = { ...restored.hardState, term: 9, votedFor: undefined };
+  await storage.append(batch([command(restored.lastIndex + 1, 9)], { hardState }));
   await storage.close();
 }
 

@@ -4,7 +4,18 @@ import type { Storage } from '@raft/core';
 import { Content } from '../simulator/shared/content.js';
 import { assertHolds, assertHoldsOneOf } from './model.js';
 import { readAll } from './stored-snapshot.js';
-import { assertRejects, batch, command, commands, opened, pattern, reopened, snapshotMeta } from './world.js';
+import {
+  assertRejects,
+  batch,
+  command,
+  commands,
+  inTerm,
+  opened,
+  openedInTerm,
+  pattern,
+  reopened,
+  snapshotMeta,
+} from './world.js';
 import type { StorageCase, StorageWorld } from './world.js';
 
 const entryBytes = 32 * 1024;
@@ -37,6 +48,14 @@ async function appendUntilFull(world: StorageWorld, storage: Storage, model: Con
   assert.fail(`${maxBatches} batches were accepted on a full disk`);
 }
 
+/** Opens the storage in term 1, and returns a model of it. */
+async function started(world: StorageWorld): Promise<{ storage: Storage; model: Content }> {
+  const { storage } = await openedInTerm(world, 1);
+  const model = new Content();
+  model.append(batch([], inTerm(1)));
+  return { storage, model };
+}
+
 function assertFull(error: unknown): void {
   assert.ok(
     error instanceof RaftError && error.code === 'RAFT_STORAGE_FULL',
@@ -59,7 +78,7 @@ export const fullDiskCases: readonly StorageCase[] = [
       const read = await storage.entries(1, 3, 1_000_000);
       assert.equal(read.length, 3, 'entries cannot be read while the disk is full');
       await world.free?.();
-      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 5, 2, 500));
+      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 5, 2, 500), inTerm(2));
       await storage.append(next);
       model.append(next);
       const again = await reopened(world, storage);
@@ -70,8 +89,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a rejected batch changes neither log nor vote',
     needs: 'fullDisk',
     async run(world) {
-      const model = new Content();
-      const { storage } = await opened(world);
+      const { storage, model } = await started(world);
       await appendUntilFull(world, storage, model);
       const { lastIndex } = model;
       const from = Math.max(1, lastIndex);
@@ -86,8 +104,7 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a vote on a full disk is durable or rejected',
     needs: 'fullDisk',
     async run(world) {
-      const model = new Content();
-      const { storage } = await opened(world);
+      const { storage, model } = await started(world);
       await appendUntilFull(world, storage, model);
       for (let term = 2; term <= 20; term++) {
         const vote = batch([], { hardState: { term, votedFor: `n${term}`, commitIndex: 0 } });
@@ -101,14 +118,13 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a storage closed on a full disk reopens and accepts appends once space is free',
     needs: 'fullDisk',
     async run(world) {
-      const model = new Content();
-      const { storage } = await opened(world);
+      const { storage, model } = await started(world);
       await appendUntilFull(world, storage, model);
       await storage.close();
       await world.free?.();
       const again = await opened(world);
       await assertHolds(again.storage, again.restored, model);
-      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 2, 3));
+      const next = batch(commands(model.lastIndex + 1, model.lastIndex + 2, 3), inTerm(3));
       await again.storage.append(next);
       model.append(next);
       const third = await reopened(world, again.storage);
@@ -119,13 +135,16 @@ export const fullDiskCases: readonly StorageCase[] = [
     name: 'a snapshot that runs out of space does not replace the current one',
     needs: 'fullDisk',
     async run(world) {
-      const { storage } = await opened(world);
-      const current = await storage.createSnapshot(snapshotMeta(3));
+      const { storage, model } = await started(world);
+      const first = batch(commands(1, 4, 1));
+      await storage.append(first);
+      model.append(first);
+      const current = await storage.createSnapshot(snapshotMeta(3, 1));
       await current.write(pattern(1000, 3));
       await current.commit();
-      await appendUntilFull(world, storage, new Content());
+      await appendUntilFull(world, storage, model);
       const write = async (): Promise<void> => {
-        const writer = await storage.createSnapshot(snapshotMeta(4));
+        const writer = await storage.createSnapshot(snapshotMeta(4, 1));
         try {
           for (let i = 0; i < 100; i++) await writer.write(pattern(1_000_000, i));
           await writer.commit();

@@ -9,10 +9,13 @@ import {
   command,
   commands,
   delays,
+  inTerm,
   opened,
+  openedInTerm,
   pattern,
   plain,
   reopened,
+  snapshotAt,
   waitIterations,
 } from './world.js';
 import type { StorageCase } from './world.js';
@@ -21,7 +24,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'concurrent appends resolve in call order',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const order: number[] = [];
       const appends = commands(1, 100, 1).map(async (entry) => {
         await storage.append(batch([entry]));
@@ -38,7 +41,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a read returns at least one entry, and more only within maxBytes',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       await storage.append(batch(commands(1, 10, 1, 100)));
       const indices = async (from: number, to: number, maxBytes: number): Promise<number[]> =>
         (await storage.entries(from, to, maxBytes)).map((entry) => entry.index);
@@ -54,11 +57,12 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'entries that were read do not change when the log does',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 2);
       await storage.append(batch(commands(1, 5, 1, 50)));
       const read = await storage.entries(1, 5, 1_000_000);
       await storage.append(batch(commands(2, 40, 2, 300), { truncateFrom: 2 }));
       await storage.entries(1, 40, 1_000_000);
+      await snapshotAt(storage, 39, 2);
       await storage.compact(39);
       assert.deepEqual(plain(read), plain(commands(1, 5, 1, 50)));
     },
@@ -66,7 +70,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'truncation removes a suffix, with or without replacement entries',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 2);
       await storage.append(batch(commands(1, 10, 1)));
       await storage.append(batch([], { truncateFrom: 8 }));
       assert.deepEqual(await storage.entries(8, 10, 1000), []);
@@ -86,7 +90,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'truncating from lastIndex + 1 is a no-op, from firstIndex it empties the log',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 4);
       await storage.append(batch(commands(1, 3, 1)));
       await storage.append(batch([], { truncateFrom: 4 }));
       await assertLog(storage, commands(1, 3, 1));
@@ -101,14 +105,14 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'concurrent truncations take effect in call order',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 60);
       const appends: Promise<void>[] = [];
-      for (let term = 1; term <= 30; term++) {
+      for (let term = 1; term < 60; term += 2) {
         appends.push(storage.append(batch(commands(1, 3, term, 200), { truncateFrom: 1 })));
-        appends.push(storage.append(batch(commands(3, 7, term, 100), { truncateFrom: 3 })));
+        appends.push(storage.append(batch(commands(3, 7, term + 1, 100), { truncateFrom: 3 })));
       }
       await Promise.all(appends);
-      const expected = [...commands(1, 2, 30, 200), ...commands(3, 7, 30, 100)];
+      const expected = [...commands(1, 2, 59, 200), ...commands(3, 7, 60, 100)];
       await assertLog(storage, expected);
       const again = await reopened(world, storage);
       await assertLog(again.storage, expected);
@@ -118,13 +122,14 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'truncated and compacted configurations are not restored',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 2);
       const made = [1, 3, 5].map((index): Entry => ({ index, term: 1, type: 2, data: pattern(30, index) }));
       const [first, second, last] = made as [Entry, Entry, Entry];
       await storage.append(batch([first, command(2, 1), second, command(4, 1), last]));
       await storage.append(batch([command(5, 2)], { truncateFrom: 5 }));
       const again = await reopened(world, storage);
       assert.deepEqual(plain(again.restored.configurations), plain([first, second]));
+      await snapshotAt(again.storage, 2, 1);
       await again.storage.compact(1);
       const third = await reopened(world, again.storage);
       assert.deepEqual(plain(third.restored.configurations), plain([second]));
@@ -133,8 +138,9 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a reset discards the log, which continues after the new index',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 8);
       await storage.append(batch(commands(1, 5, 1)));
+      await snapshotAt(storage, 100, 7);
       await storage.append(batch([], { resetTo: { index: 100, term: 7 } }));
       await assertRejects(storage.entries(5, 5, 1000), 'RAFT_STORAGE_COMPACTED', 'entries from 5 after a reset to 100');
       await assertRejects(
@@ -153,8 +159,9 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a reset to a lower index can carry hard state and entries',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       await storage.append(batch(commands(1, 50, 1)));
+      await snapshotAt(storage, 20, 8);
       const hardState = { term: 9, votedFor: undefined, commitIndex: 20 };
       await storage.append(batch(commands(21, 22, 9), { hardState, resetTo: { index: 20, term: 8 } }));
       await assertLog(storage, commands(21, 22, 9));
@@ -176,6 +183,7 @@ export const logCases: readonly StorageCase[] = [
           hardState: { term: 2, votedFor: 'n3', commitIndex: 9 },
         }),
       );
+      await snapshotAt(storage, 8, 2);
       await storage.compact(4);
       await assertRejects(
         storage.entries(4, 10, 1000),
@@ -200,8 +208,9 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a fully compacted log is empty and accepts the next entry',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 3);
       await storage.append(batch(commands(1, 6, 3)));
+      await snapshotAt(storage, 6, 3);
       await storage.compact(6);
       const again = await reopened(world, storage);
       assert.equal(again.restored.firstIndex, 7);
@@ -216,11 +225,15 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'compaction during appends loses no later entry',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const steps: Promise<unknown>[] = [];
       for (let index = 1; index <= 200; index++) {
         steps.push(storage.append(batch([command(index, 1, 500)])));
-        if (index % 20 === 0) steps.push(storage.compact(index - 10));
+        if (index % 20 === 10) {
+          await steps.at(-1);
+          await snapshotAt(storage, index, 1);
+        }
+        if (index % 20 === 15) steps.push(storage.compact(index - 5));
       }
       await Promise.all(steps);
       const again = await reopened(world, storage);
@@ -231,9 +244,10 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a read during a compaction is complete or rejects with RAFT_STORAGE_COMPACTED',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const entries = commands(1, 60, 1, 10_000);
       for (const entry of entries) await storage.append(batch([entry]));
+      await snapshotAt(storage, 60, 1);
       for (const [round, delay] of delays.entries()) {
         const gone = 10 * round;
         const read = storage.entries(gone + 1, 60, 1_000_000).then(
@@ -247,7 +261,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'stores batches of 70,000 entries and entries of 3 MB',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 2);
       const many = commands(1, 70_000, 1, 16);
       const big = [command(70_001, 1, 3_000_000), command(70_002, 1, 0), command(70_003, 1, 1_000_001)];
       await storage.append(batch(many));
@@ -263,7 +277,7 @@ export const logCases: readonly StorageCase[] = [
     async run(world) {
       const { storage } = await opened(world);
       const order: string[] = [];
-      const first = storage.append(batch(commands(1, 1, 1))).then(() => order.push('first'));
+      const first = storage.append(batch(commands(1, 1, 1), inTerm(1))).then(() => order.push('first'));
       await storage.append(batch([])).then(() => order.push('empty'));
       await first;
       assert.deepEqual(order, ['first', 'empty']);
@@ -272,7 +286,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'every entry type is restored unchanged',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const entries = ([0, 1, 2, 3, 4] as const).map((type, i) => ({ ...command(i + 1, 1, i * 50), type }));
       await storage.append(batch(entries));
       const again = await reopened(world, storage);
@@ -282,7 +296,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'an invalid batch does not affect concurrent valid ones',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const first = storage.append(batch(commands(1, 3, 1)));
       const wrong = assertRejects(
         storage.append(batch([command(7, 1)])),
@@ -297,7 +311,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'each read is consistent during appends and truncations',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 40);
       await storage.append(batch(commands(1, 40, 1, 100)));
       const steps: Promise<void>[] = [];
       for (let term = 2; term <= 40; term++) {
@@ -320,7 +334,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'reads return only durable entries',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const durable = new Set<number>();
       const appends = commands(1, 60, 1, 2000).map((entry) =>
         storage.append(batch([entry])).then(() => durable.add(entry.index)),
@@ -340,9 +354,10 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'restores a log of 700 terms',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 2248);
       const entries = Array.from({ length: 1500 }, (_, i) => command(i + 1, 1 + Math.floor(i / 2) * 3, 10));
       for (let at = 0; at < entries.length; at += 100) await storage.append(batch(entries.slice(at, at + 100)));
+      await snapshotAt(storage, 101, 151);
       await storage.compact(101);
       const again = await reopened(world, storage);
       const runs = again.restored.terms;
@@ -354,7 +369,7 @@ export const logCases: readonly StorageCase[] = [
   {
     name: 'a large log can be read back in chunks',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 5);
       const count = 24_000;
       const appends: Promise<void>[] = [];
       for (let from = 1; from <= count; from += 200) {

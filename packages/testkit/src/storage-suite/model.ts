@@ -1,37 +1,52 @@
 import assert from 'node:assert/strict';
-import type { Entry, LogBatch, Restored, Storage } from '@raft/core';
+import type { Entry, LogBatch, Restored, Storage, TermRun } from '@raft/core';
 import type { Content } from '../simulator/shared/content.js';
-import { batch, command } from './world.js';
+import { batch, command, snapshotAt, snapshotMeta } from './world.js';
 
-export type Step = { readonly append: LogBatch } | { readonly compact: number };
+export type Step = { readonly append: LogBatch } | { readonly compact: number } | { readonly snapshot: TermRun };
 
-/** Returns a random step that is valid in the model's current state. */
+/** Returns a random step that a node could take in the model's current state. */
 export function randomStep(random: () => number, model: Content): Step {
   const below = (n: number): number => Math.floor(random() * n);
-  const term = model.hardState.term + below(2);
-  const hardState =
-    random() < 0.4
-      ? { term, votedFor: random() < 0.5 ? `n${below(3)}` : undefined, commitIndex: below(50) }
-      : undefined;
-  const kind = random();
-  if (kind < 0.08 && model.entries.length > 0) return { compact: model.base.index + 1 + below(model.entries.length) };
-  const resetTo = kind < 0.1 ? { index: below(100), term } : undefined;
-  const truncateFrom = !resetTo && kind < 0.25 ? model.base.index + 1 + below(model.entries.length + 1) : undefined;
-  const first = (resetTo?.index ?? (truncateFrom === undefined ? model.lastIndex : truncateFrom - 1)) + 1;
+  const { base, lastIndex, hardState: before } = model;
+  const snapshot = model.snapshot?.meta ?? base;
+  const committed = Math.max(before.commitIndex, snapshot.index);
+  // A snapshot from the leader that conflicts with the log is followed by a reset.
+  const resetTo =
+    model.termAt(snapshot.index) === snapshot.term ? undefined : { index: snapshot.index, term: snapshot.term };
+  const kind = resetTo ? 1 : random();
+  if (kind < 0.16 && snapshot.index > base.index)
+    return { compact: base.index + 1 + below(snapshot.index - base.index) };
+  if (kind < 0.1 && lastIndex > snapshot.index) {
+    const index = snapshot.index + 1 + below(lastIndex - snapshot.index);
+    return { snapshot: { index, term: model.termAt(index)! } };
+  }
+  if (kind >= 0.16 && kind < 0.19) return { snapshot: { index: committed + 1 + below(20), term: before.term + 1 } };
+  const truncateFrom = kind >= 0.19 && kind < 0.34 ? committed + 1 + below(lastIndex - committed + 1) : undefined;
+  // Only a new leader replaces entries.
+  const isNewTerm = before.term === 0 || resetTo !== undefined || truncateFrom !== undefined || random() < 0.2;
+  const term = Math.max(before.term, snapshot.term) + (isNewTerm ? 1 : 0);
+  const first = (resetTo?.index ?? (truncateFrom === undefined ? lastIndex : truncateFrom - 1)) + 1;
   const size = below(5) === 0 ? 3000 : 60;
   const entries = Array.from({ length: below(6) }, (_, i): Entry => {
     const entry = command(first + i, term, below(size));
     return below(12) === 0 ? { ...entry, type: 2 } : entry;
   });
+  const vote = random() < 0.5 ? `n${below(3)}` : undefined;
+  const votedFor = isNewTerm ? vote : (before.votedFor ?? vote);
+  const commitIndex = Math.min(committed + below(4), first + entries.length - 1);
+  const hardState = isNewTerm || random() < 0.2 ? { term, votedFor, commitIndex } : undefined;
   return { append: batch(entries, { hardState, resetTo, truncateFrom }) };
 }
 
 export function applyToModel(model: Content, step: Step): void {
   if ('append' in step) model.append(step.append);
-  else model.compact(step.compact);
+  else if ('compact' in step) model.compact(step.compact);
+  else model.snapshot = { meta: snapshotMeta(step.snapshot.index, step.snapshot.term), chunks: [] };
 }
 
 export function applyStep(storage: Storage, step: Step): Promise<void> {
+  if ('snapshot' in step) return snapshotAt(storage, step.snapshot.index, step.snapshot.term);
   return 'append' in step ? storage.append(step.append) : storage.compact(step.compact);
 }
 

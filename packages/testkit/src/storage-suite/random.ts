@@ -15,7 +15,8 @@ async function randomWalk(world: StorageWorld, seed: number): Promise<void> {
       const step = randomStep(random, model);
       applyToModel(model, step);
       steps.push(applyStep(storage, step));
-      if (random() < 0.2) await Promise.all(steps);
+      // A node compacts or resets its log only after the snapshot and the compacted entries are durable.
+      if ('snapshot' in step || random() < 0.2) await Promise.all(steps);
     }
     await Promise.all(steps);
     await assertLog(storage, model.entries);

@@ -1,5 +1,18 @@
 import assert from 'node:assert/strict';
-import { assertLog, assertRejects, batch, command, commands, opened, pattern, plain, reopened } from './world.js';
+import {
+  assertLog,
+  assertRejects,
+  batch,
+  command,
+  commands,
+  inTerm,
+  opened,
+  openedInTerm,
+  pattern,
+  plain,
+  reopened,
+  snapshotAt,
+} from './world.js';
 import type { StorageCase } from './world.js';
 
 /** Cases for the state that `open` restores. */
@@ -24,7 +37,8 @@ export const restoreCases: readonly StorageCase[] = [
       const { storage, restored } = await opened(world);
       const second = await reopened(world, storage);
       assert.equal(second.restored.storeId, restored.storeId);
-      await second.storage.append(batch(commands(1, 3, 1)));
+      await second.storage.append(batch(commands(1, 3, 1), inTerm(1)));
+      await snapshotAt(second.storage, 9, 1);
       await second.storage.append(batch([], { resetTo: { index: 9, term: 1 } }));
       const third = await reopened(world, second.storage);
       assert.equal(third.restored.storeId, restored.storeId, 'a log reset changed the storeId');
@@ -77,7 +91,7 @@ export const restoreCases: readonly StorageCase[] = [
   {
     name: 'close waits for pending appends',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       const appends = commands(1, 20, 1).map((entry) => storage.append(batch([entry])));
       const again = await reopened(world, storage);
       await Promise.all(appends);
@@ -111,6 +125,7 @@ export const restoreCases: readonly StorageCase[] = [
       const top = 2 ** 53 - 1;
       const entry = { index: 2 ** 40 + 1, term: top, type: 1, data: pattern(9, 1) } as const;
       const hardState = { term: top, votedFor: 'né-'.repeat(20), commitIndex: 2 ** 40 };
+      await snapshotAt(storage, 2 ** 40, top - 1);
       await storage.append(batch([entry], { hardState, resetTo: { index: 2 ** 40, term: top - 1 } }));
       const again = await reopened(world, storage);
       assert.deepEqual(again.restored.hardState, hardState);
@@ -124,7 +139,7 @@ export const restoreCases: readonly StorageCase[] = [
   {
     name: 'open rejects another cluster, node or group and leaves the data intact',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 1);
       await storage.append(batch(commands(1, 3, 1)));
       await storage.close();
       for (const other of [{ clusterId: 'x' }, { nodeId: 'n2' }, { groupId: 'x' }]) {

@@ -9,6 +9,7 @@ import {
   commands,
   delays,
   opened,
+  openedInTerm,
   pattern,
   reopened,
   snapshotMeta,
@@ -192,7 +193,7 @@ export const snapshotCases: readonly StorageCase[] = [
   {
     name: 'log compaction does not affect an open reader',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 3);
       await storage.append(batch(commands(1, 5, 3)));
       await assertStaysReadable(storage, () => storage.compact(3));
     },
@@ -222,7 +223,7 @@ export const snapshotCases: readonly StorageCase[] = [
   {
     name: 'the log accepts appends while a snapshot is written, and compaction afterwards',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 3);
       await storage.append(batch(commands(1, 10, 3)));
       const writer = await storage.createSnapshot(snapshotMeta(8));
       for (let i = 0; i < 10; i++) {
@@ -240,7 +241,7 @@ export const snapshotCases: readonly StorageCase[] = [
   {
     name: 'the log continues after the index of an installed snapshot',
     async run(world) {
-      const { storage } = await opened(world);
+      const { storage } = await openedInTerm(world, 3);
       await storage.append(batch(commands(1, 4, 1)));
       await takeSnapshot(storage, 50, [pattern(100, 1)]);
       await storage.append(batch([], { resetTo: { index: 50, term: 3 } }));

@@ -85,6 +85,21 @@ export async function opened(world: StorageWorld): Promise<{ storage: Storage; r
   return { storage, restored: await storage.open(identity) };
 }
 
+/** Opens the world's storage and stores a term, because a node writes no entry with a higher term than its own. */
+export async function openedInTerm(
+  world: StorageWorld,
+  term: number,
+): Promise<{ storage: Storage; restored: Restored }> {
+  const result = await opened(world);
+  await result.storage.append(batch([], inTerm(term)));
+  return result;
+}
+
+/** The part of a batch that starts a term. */
+export function inTerm(term: number): Pick<LogBatch, 'hardState'> {
+  return { hardState: { term, votedFor: undefined, commitIndex: 0 } };
+}
+
 /** Closes a storage instance and opens a new one on the same data. */
 export async function reopened(
   world: StorageWorld,
@@ -115,8 +130,8 @@ export function batch(entries: readonly Entry[], rest: Omit<LogBatch, 'entries'>
   return { ...rest, entries };
 }
 
-export function snapshotMeta(index: number): SnapshotMeta {
-  return { index, term: 3, configuration: configuration('n1', 'n2', 'n3'), configurationIndex: Math.min(index, 2) };
+export function snapshotMeta(index: number, term = 3): SnapshotMeta {
+  return { index, term, configuration: configuration('n1', 'n2', 'n3'), configurationIndex: Math.min(index, 2) };
 }
 
 export function configuration(...voters: string[]): Configuration {
@@ -127,6 +142,13 @@ export function configuration(...voters: string[]): Configuration {
 export async function takeSnapshot(storage: Storage, index: number, chunks: readonly Uint8Array[]): Promise<void> {
   const writer = await storage.createSnapshot(snapshotMeta(index));
   for (const chunk of chunks) await writer.write(chunk);
+  await writer.commit();
+}
+
+/** Stores a small snapshot, as a node does before it compacts or resets its log. */
+export async function snapshotAt(storage: Storage, index: number, term: number): Promise<void> {
+  const writer = await storage.createSnapshot(snapshotMeta(index, term));
+  await writer.write(pattern(10, 1));
   await writer.commit();
 }
 
