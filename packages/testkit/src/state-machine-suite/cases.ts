@@ -27,6 +27,8 @@ export interface StateMachineCase {
 }
 
 async function apply(machine: SuiteMachine, entries: readonly Entry[]): Promise<readonly unknown[]> {
+  // A node never applies an empty batch.
+  if (entries.length === 0) return [];
   const results = await machine.apply(entries);
   assert.equal(
     results.length,
@@ -81,9 +83,13 @@ async function* failing(bytes: Uint8Array, error: Error): AsyncGenerator<Uint8Ar
   throw error;
 }
 
-async function restored(fixture: Fixture, bytes: Uint8Array, size: number): Promise<SuiteMachine> {
+/** The index of a snapshot of the first `count` commands. */
+const indexAfter = ({ entries }: Fixture, count = entries.length): number => entries[count - 1]?.index ?? 1;
+
+/** Returns a new state machine, restored from a snapshot of the first `count` commands. Default: all. */
+async function restored(fixture: Fixture, bytes: Uint8Array, size: number, count?: number): Promise<SuiteMachine> {
   const machine = fixture.create();
-  await machine.restore(inChunks(bytes, size));
+  await machine.restore(inChunks(bytes, size), indexAfter(fixture, count));
   return machine;
 }
 
@@ -96,7 +102,7 @@ async function runWithRestore(fixture: Fixture): Promise<unknown> {
   let machine = fixture.create();
   const results: unknown[] = [];
   for (const [position, entry] of fixture.entries.entries()) {
-    if (position === half) machine = await restored(fixture, await collect(machine.snapshot()), 100);
+    if (position === half) machine = await restored(fixture, await collect(machine.snapshot()), 100, half);
     results.push(...structuredClone(await apply(machine, [entry])));
   }
   return { results, runQueries: await runQueries(machine, fixture) };
@@ -277,7 +283,7 @@ export const cases: readonly StateMachineCase[] = [
   {
     name: 'an empty machine can be snapshotted and restored',
     async run(fixture) {
-      const copy = await restored(fixture, await collect(fixture.create().snapshot()), 4096);
+      const copy = await restored(fixture, await collect(fixture.create().snapshot()), 4096, 0);
       assert.deepEqual(await runQueries(copy, fixture), await runQueries(fixture.create(), fixture));
     },
   },
@@ -287,7 +293,7 @@ export const cases: readonly StateMachineCase[] = [
       const half = fixture.entries.length >> 1;
       const machine = fixture.create();
       await apply(machine, fixture.entries.slice(0, half));
-      const copy = await restored(fixture, await collect(machine.snapshot()), 100);
+      const copy = await restored(fixture, await collect(machine.snapshot()), 100, half);
       const rest = fixture.entries.slice(half);
       const results = structuredClone(await apply(machine, rest));
       assert.deepEqual(structuredClone(await apply(copy, rest)), results, 'the results differ');
@@ -312,7 +318,7 @@ export const cases: readonly StateMachineCase[] = [
         await apply(machine, rest.splice(0, 1));
       }
       await apply(machine, rest);
-      const copy = await restored(fixture, Buffer.concat(parts), 64);
+      const copy = await restored(fixture, Buffer.concat(parts), 64, half);
       assert.deepEqual(
         await runQueries(copy, fixture),
         then,
@@ -326,7 +332,7 @@ export const cases: readonly StateMachineCase[] = [
       const empty = await collect(fixture.create().snapshot());
       const machine = fixture.create();
       await apply(machine, fixture.entries);
-      await machine.restore(inChunks(empty, 16));
+      await machine.restore(inChunks(empty, 16), indexAfter(fixture, 0));
       assert.deepEqual(
         await runQueries(machine, fixture),
         await runQueries(fixture.create(), fixture),
@@ -343,16 +349,17 @@ export const cases: readonly StateMachineCase[] = [
       await apply(machine, fixture.entries);
       const bytes = await collect(machine.snapshot());
       const copy = fixture.create();
-      await apply(copy, fixture.entries.slice(1, 3));
+      await apply(copy, fixture.entries.slice(0, 2));
       for (const good of [0, bytes.length >> 1, bytes.length]) {
         const corruption = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is corrupt');
-        const outcome = await copy.restore(failing(bytes.subarray(0, good), corruption)).then(
+        // Index 0 means that the node has not verified the snapshot.
+        const outcome = await copy.restore(failing(bytes.subarray(0, good), corruption), 0).then(
           () => 'restored',
           (error: unknown) => error,
         );
         const what = `a snapshot stream that failed after ${good} of ${bytes.length} bytes`;
         assert.ok(outcome === corruption, `restore must reject with the error of ${what}, got: ${String(outcome)}`);
-        await copy.restore(inChunks(bytes, 64));
+        await copy.restore(inChunks(bytes, 64), indexAfter(fixture));
         assert.deepEqual(
           await runQueries(copy, fixture),
           await runQueries(machine, fixture),

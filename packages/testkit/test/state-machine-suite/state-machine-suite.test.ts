@@ -80,6 +80,26 @@ function syncingMachine(): Sum {
   };
 }
 
+/** Throws on calls that a node never makes. The suite's commands are two indexes apart, starting at 3. */
+function strictMachine(): Sum {
+  const machine = correctMachine();
+  let applied = 1;
+  return {
+    ...machine,
+    apply(entries) {
+      assert.notEqual(entries.length, 0, 'the batch is empty');
+      for (const { index } of entries) assert.equal(index, (applied += 2), 'a command was skipped or repeated');
+      return machine.apply(entries);
+    },
+    async restore(chunks, index) {
+      assert.ok(index !== undefined, 'restore got no index');
+      await machine.restore(chunks);
+      applied = index;
+    },
+  };
+}
+
+testSuite(stateMachineSuite({ ...options(strictMachine), name: 'a sum that accepts only the calls of a node' }));
 testSuite(stateMachineSuite(options(correctMachine)));
 testSuite(stateMachineSuite({ ...options(syncingMachine), name: 'a sum with sync' }));
 
