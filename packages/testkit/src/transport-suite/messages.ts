@@ -15,8 +15,9 @@ import type { TransportCase } from './world.js';
 
 const ids = { from: '1', to: '2', term: 7 } as const;
 
-const oneOfEach: readonly Message[] = [
-  { type: 'requestVote', ...ids, preVote: true, transfer: true, lastLogIndex: 9, lastLogTerm: 6, storeId: 's-é' },
+export const oneOfEach: readonly Message[] = [
+  { type: 'requestVote', ...ids, preVote: true, transfer: false, lastLogIndex: 9, lastLogTerm: 6, storeId: 's-é' },
+  { type: 'requestVote', ...ids, preVote: false, transfer: true, lastLogIndex: 9, lastLogTerm: 6, storeId: '' },
   { type: 'requestVoteResponse', ...ids, preVote: true, granted: false, storeId: '' },
   {
     type: 'appendEntries',
@@ -32,6 +33,16 @@ const oneOfEach: readonly Message[] = [
       { index: 2 ** 40 + 3, term: 7, type: 2, data: pattern(1, 2) },
       { index: 2 ** 40 + 4, term: 7, type: 4, data: pattern(20, 3) },
     ],
+    quiesce: false,
+  },
+  {
+    type: 'appendEntries',
+    ...ids,
+    prevLogIndex: 9,
+    prevLogTerm: 7,
+    leaderCommit: 9,
+    round: 13,
+    entries: [],
     quiesce: true,
   },
   {
@@ -79,7 +90,6 @@ const oneOfEach: readonly Message[] = [
       { type: 3, data: new Uint8Array() },
     ],
   },
-  { type: 'propose', ...ids, id: 7, commands: [] },
   { type: 'proposeResponse', ...ids, id: 6, index: 12, accepted: 1, count: 2, refusal: 'diskFull' },
   { type: 'proposeResponse', ...ids, id: 6, index: 12, accepted: 2, count: 2, refusal: undefined },
 ];
@@ -256,7 +266,7 @@ export const messageCases: readonly TransportCase[] = [
       const a = await startMember(stage, { nodeId: '1' });
       const away = await stage.unusedAddress();
       a.transport.setPeers('g', new Map([['2', away]]));
-      for (let i = 0; i < 100; i += 1) a.transport.send('g', [numbered('1', '2', i)]);
+      for (let i = 1; i <= 100; i += 1) a.transport.send('g', [numbered('1', '2', i)]);
       await turn();
       await a.transport.close();
       a.transport.send('g', [numbered('1', '2', 1)]);
@@ -268,7 +278,7 @@ export const messageCases: readonly TransportCase[] = [
     name: 'delivers nothing after close; close is idempotent',
     async run(stage) {
       const [a, b] = await connectedPair(stage);
-      for (let i = 0; i < 100; i += 1) {
+      for (let i = 1; i <= 100; i += 1) {
         a.transport.send('g', [piece('1', '2', i, pattern(5000, i))]);
         a.transport.send('g', [numbered('1', '2', i)]);
       }

@@ -154,7 +154,7 @@ export function withData(from: NodeId, to: NodeId, index: number, data: Uint8Arr
     to,
     term: 1,
     prevLogIndex: index - 1,
-    prevLogTerm: 1,
+    prevLogTerm: index === 1 ? 0 : 1,
     leaderCommit: 0,
     round: 0,
     entries: [{ index, term: 1, type: 1, data }],
