@@ -8,10 +8,18 @@ import { Node } from './node/node.js';
 import { optionNames } from './node/options/option-names.js';
 import type { RaftNodeOptions } from './node/options/options.js';
 
+/**
+ * Types `this` in an inline state machine while the compiler infers what its methods return. Otherwise `this` would be the
+ * union of a state machine and a definition, which has no methods. Using a type parameter here would end its inference early.
+ * @inline
+ */
+// oxlint-disable-next-line typescript/no-explicit-any, typescript/no-generated-empty-object-type -- A marker for types that are not known yet.
+export type ThisDuringInference = ThisType<StateMachine<any, any, any, any>>;
+
 // `createNode` has one signature, because overloads lose their type arguments in `options.map(createNode)` or a wrapper.
 /** @inline */
 type IfDefinition<Machine, Instance> = Machine extends () => FunctionsStateMachine<infer _Commands, infer _Queries>
-  ? () => Instance
+  ? (() => Instance) & ThisDuringInference
   : never;
 
 // The first case is for `any` and `never`, which would otherwise pass for a definition.

@@ -8,6 +8,7 @@ import { internalsOf } from './node/internals.js';
 import type { NodeFor, RaftNode } from './node/api.js';
 import type { FunctionsNode } from './functions-node.js';
 import { createNode } from './create-node.js';
+import type { ThisDuringInference } from './create-node.js';
 import type { RaftNodeOptions } from './node/options/options.js';
 import type { StateMachine } from './state-machine.js';
 import type { CallHandler, Transport } from './transport.js';
@@ -41,6 +42,15 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
    */
   readonly service?: ((node: NoInfer<RaftNode<Command, Result, Query, Answer>>) => CallHandler) | undefined;
 }
+
+/**
+ * Types `this` in an inline copy of a definition's instance. The condition hides it until `Commands` has been inferred.
+ * @inline
+ */
+type InstanceThis<Commands, Queries> = [Commands] extends [never]
+  ? unknown
+  : // oxlint-disable-next-line typescript/no-generated-empty-object-type -- `ThisType` is a marker.
+    ThisType<FunctionsStateMachine<Commands, Queries>>;
 
 /**
  * Starts a member of a cluster, with the state machine, storage and transport that you choose.
@@ -77,7 +87,9 @@ export function startNode<Commands, Queries>(
     'stateMachine'
   > & {
     /** A definition, such as the result of {@link defineTables}, or a new instance of one. */
-    readonly stateMachine: FunctionsStateMachine<Commands, Queries> | (() => FunctionsStateMachine<Commands, Queries>);
+    readonly stateMachine:
+      | FunctionsStateMachine<Commands, Queries>
+      | ((() => FunctionsStateMachine<Commands, Queries>) & InstanceThis<Commands, Queries> & ThisDuringInference);
   },
 ): Promise<FunctionsNode<Commands, Queries>>;
 export function startNode<Command, Result, Query, Answer, Machine = StateMachine<Command, Result, Query, Answer>>(

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path';
 import type { CommandVersions } from '@raft/core';
-import type { App, AppStateMachine, CommandOf } from './app/types.js';
+import type { AnyStateMachine, App, AppStateMachine, CommandOf } from './app/types.js';
 import type { JoinOptions } from './options.js';
 import { copyOptions } from './copy-options.js';
 import type { Cluster, SharedCluster } from './cluster.js';
@@ -18,9 +18,19 @@ type MaybeWithNode = { readonly shared: boolean | undefined } | { readonly threa
  * A URL says nothing about the machine's type, so pass that as the type argument.
  * @inline
  */
-interface WithMachine<Machine> {
+type WithMachine<Machine> = WithThis<Machine> & {
   readonly stateMachine: Machine | URL;
   readonly commandVersions?: CommandVersions<CommandOf<Machine>> | undefined;
+};
+/**
+ * Types `this` in an inline state machine, which would otherwise include `URL`. The first `ThisType` takes precedence. The
+ * condition hides it until `Machine` has been inferred, because using it would end the inference.
+ * @inline
+ */
+interface WithThis<Machine> {
+  // oxlint-disable-next-line typescript/no-generated-empty-object-type -- `ThisType` is a marker.
+  readonly stateMachine: ([Machine] extends [() => unknown] ? unknown : ThisType<Machine & AnyStateMachine>) &
+    ThisType<AnyStateMachine>;
 }
 /** @inline */
 interface WithApp<Machine> {

@@ -1,7 +1,7 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { describe, expect, test } from 'vitest';
-import { createNode } from '../../src/index.js';
+import { describe, expect, expectTypeOf, test } from 'vitest';
+import { createNode, defineStateMachine, startNode } from '../../src/index.js';
 import type { Applied, Codec, RaftNode, RaftNodeOptions, StateMachine } from '../../src/index.js';
 import { textCodec } from './support/recorder.js';
 
@@ -109,5 +109,83 @@ describe('sessions require a resultCodec for results that are not bytes', () => 
       createNode<Uint8Array, unknown, unknown, unknown>({ ...base(), stateMachine: echo }).openSession(),
     ];
     for (const each of opened) await expect(each).rejects.toThrow('node 1 is stopped');
+  });
+});
+
+// These functions are never called.
+describe('this in an inline state machine', () => {
+  const { snapshot, restore } = new Lengths();
+
+  test('has the methods of a state machine, also where a result is inferred', () => {
+    expectTypeOf(async () => {
+      const created = createNode({
+        ...base(),
+        stateMachine: {
+          snapshot,
+          restore,
+          apply: (entries) => entries.map(() => 1),
+          query() {
+            return this.snapshot();
+          },
+        },
+      });
+      const started = await startNode({
+        ...base(),
+        stateMachine: {
+          snapshot,
+          restore,
+          apply: (entries: readonly Applied<Uint8Array>[]) => entries.map(() => 1),
+          query() {
+            return this.snapshot();
+          },
+        },
+      });
+      for (const node of [created, started]) {
+        expectTypeOf(await node.propose(new Uint8Array())).toEqualTypeOf<number>();
+        expectTypeOf(await node.read(undefined)).toEqualTypeOf<AsyncIterable<Uint8Array>>();
+      }
+    }).toBeFunction();
+  });
+
+  test('has its own fields, which a method can return if it declares its return type', () => {
+    expectTypeOf(async () => {
+      const node = createNode({
+        ...base(),
+        stateMachine: {
+          count: 0,
+          snapshot,
+          apply(entries): number[] {
+            return entries.map(() => ++this.count);
+          },
+          query(): number {
+            return this.count;
+          },
+          async restore() {
+            expectTypeOf(this.apply([])).toEqualTypeOf<number[]>();
+            // @ts-expect-error -- There is no such field.
+            this.total = 0;
+          },
+        },
+      });
+      expectTypeOf(await node.read(undefined)).toEqualTypeOf<number>();
+    }).toBeFunction();
+  });
+
+  test('is the instance in a copy of a definition’s instance', () => {
+    const counter = defineStateMachine({ initial: { n: 0 }, commands: { add: (state) => ++state.n }, queries: {} });
+    expectTypeOf(async () => {
+      const node = await startNode({
+        ...base(),
+        stateMachine: {
+          ...counter(),
+          upgraded() {
+            this.codec.encode(['add']);
+            // @ts-expect-error -- There is no such command.
+            this.codec.encode(['subtract']);
+          },
+        },
+      });
+      expectTypeOf(await node.propose(['add'])).toEqualTypeOf<number>();
+    }).toBeFunction();
   });
 });
