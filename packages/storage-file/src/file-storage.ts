@@ -79,6 +79,8 @@ export function fileStorage(options: FileStorageOptions): Storage {
   });
 }
 
+const ignore = (): void => {};
+
 type Release = () => Promise<void>;
 
 /** State that exists only while the storage is open. */
@@ -220,7 +222,9 @@ class FileStorage implements Storage {
   append(batch: LogBatch): Promise<void> {
     // The writer checks for an earlier failure. An async function would add a promise and three microtasks per write.
     const written = this.#open?.writer.append(batch) ?? Promise.reject(this.#notOpen());
-    return batch.resetTo === undefined ? written : written.then(() => this.#cleanUp());
+    // The caller gets the error. Returning this derived promise would resolve the appends out of order.
+    if (batch.resetTo !== undefined) written.then(() => this.#cleanUp(), ignore);
+    return written;
   }
 
   async entries(from: LogIndex, to: LogIndex, maxBytes: number): Promise<Entry[]> {

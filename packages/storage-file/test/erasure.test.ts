@@ -132,6 +132,33 @@ test('takes no space from a nearly full disk, and continues once there is space'
   await storage.close();
 });
 
+test('uses a segment that was prepared while disk space was short', async () => {
+  const { create, hasSecret, idle, segments } = setUp();
+  let free = 1e9;
+  const storage = create({ freeBytes: async () => free });
+  await storage.open(identity);
+  await storage.append({ entries: [secret] });
+  free = 1024 * KiB;
+  await storage.append({ entries: [entry(2, 1, 140 * KiB)] });
+  await idle();
+  expect(segments()).toEqual([256 * KiB, 128 * KiB]);
+  free = 1e9;
+  await storage.compact(2);
+  await idle();
+  expect(hasSecret()).toBe(false);
+  await storage.close();
+});
+
+test('a reset resolves before the append that follows it', async () => {
+  const storage = setUp().create();
+  await storage.open(identity);
+  const batches = [{ entries: [secret] }, { resetTo: { index: 9, term: 1 }, entries: [] }, { entries: [entry(10, 1)] }];
+  const order: number[] = [];
+  await Promise.all(batches.map((batch, at) => storage.append(batch).then(() => order.push(at))));
+  expect(order).toEqual([0, 1, 2]);
+  await storage.close();
+});
+
 test('appends do not wait for the new segment', async () => {
   const { create, disk, idle } = setUp();
   const { rename } = disk.fileSystem();

@@ -127,12 +127,13 @@ export class LogWriter {
    * disk space is short, because the unused part of the active segment would be lost until the next compaction.
    */
   async endSegment(): Promise<boolean> {
-    // Recovery accepts only one unused segment, so the next must not be created before this one has records.
-    if (this.#isRotating) return false;
     const active = this.#active!;
     // A small log keeps its small segment.
-    const isReady = await this.#allocator.prepareEarly(Math.min(active.bytes, this.#options.segmentBytes));
-    if (!isReady || this.#isClosing) return false;
+    const bytes = Math.min(active.bytes, this.#options.segmentBytes);
+    if (!(await this.#allocator.hasSpaceFor(bytes)) || this.#active !== active || this.#isClosing) return false;
+    // Recovery accepts only one unused segment, so the next must not be created before this one has records.
+    if (this.#isRotating) return false;
+    if (!(await this.#allocator.prepareEarly(bytes)) || this.#isClosing) return false;
     try {
       await this.#enqueue({ entries: [] }, undefined, active);
       return true;

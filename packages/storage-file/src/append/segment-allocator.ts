@@ -105,11 +105,18 @@ export class SegmentAllocator {
     this.#making = this.#make(this.#nextId === 1 ? Math.min(segmentBytes, firstSegmentBytes) : segmentBytes);
   }
 
-  /** Preallocates a segment that no append needs yet, unless disk space is short. Resolves to whether it is ready. */
+  /** Whether the disk has so much free space that a new segment of this size would not shrink. */
+  async hasSpaceFor(bytes: number): Promise<boolean> {
+    const { directory, fileSystem } = this.#options;
+    const free = await withContext(`measure ${directory}`, async () => fileSystem.freeBytes?.(directory, 'background'));
+    return free === undefined || fittingBytes(bytes, 0, free) === bytes;
+  }
+
+  /** Preallocates the next segment, although no append needs it yet. Resolves to whether it is ready. */
   async prepareEarly(bytes: number): Promise<boolean> {
-    if (this.#readyBytes === 0) this.#making ??= this.#make(bytes, 'optional');
+    if (this.#readyBytes === 0) this.#making ??= this.#make(bytes);
     await this.#making;
-    return this.#readyBytes >= bytes;
+    return this.#readyBytes > 0;
   }
 
   /** Opens the next segment, of at least `bytes` bytes. Throws `RAFT_STORAGE_FULL` if the disk is too full. */
@@ -149,7 +156,7 @@ export class SegmentAllocator {
   /**
    * Creates a segment. Never rejects: `take` reports a full disk later, and other errors go to `onFailure` immediately.
    */
-  async #make(wanted: number, needed: number | 'optional' = 0): Promise<void> {
+  async #make(wanted: number, needed: number = 0): Promise<void> {
     const { directory, onFailure } = this.#options;
     const fileSystem = this.#fileSystem;
     const path = segmentPath(directory, this.#nextId);
@@ -160,8 +167,8 @@ export class SegmentAllocator {
       const file = await createTemporary(fileSystem, temporary);
       try {
         const free = await this.#options.fileSystem.freeBytes?.(directory, this.#lane);
-        if (free !== undefined) bytes = fittingBytes(wanted, needed === 'optional' ? 0 : needed, free);
-        if (bytes === 0 || (needed === 'optional' && bytes < wanted)) throw diskFull(`create ${temporary}`);
+        if (free !== undefined) bytes = fittingBytes(wanted, needed, free);
+        if (bytes === 0) throw diskFull(`create ${temporary}`);
         await this.#fill(file, bytes, temporary);
       } finally {
         await file.close();
