@@ -13,7 +13,7 @@ test.each([
   const options = { timeout: 120_000, env: { ...process.env, NODE_OPTIONS: '' } };
   const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', ...args], options);
   expect(JSON.parse(stdout)).toMatchObject({
-    events: ['churned', 'warn heap_high', 'info heap_normal', 'warn heap_high'],
+    events: ['churned', 'warn heap_high', 'info heap_normal', 'warn heap_high', 'late logger', 'warn heap_high'],
     liveMiB: expect.toSatisfy((size: number) => size > 0.7 * 200 && size < 200),
     limitMiB: 200,
     heap: { limitBytes: 200 * 2 ** 20, isHigh: true },

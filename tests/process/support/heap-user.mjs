@@ -49,6 +49,9 @@ async function main() {
     if (round === 1) await collectUntil(() => !heapUsage().isHigh);
   }
 
+  events.push('late logger');
+  nodes.push(await start(), await start({ logger: custom.logger }));
+
   const server = createServer(monitor(nodes[0])).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const get = (path) => fetch(`http://127.0.0.1:${server.address().port}${path}`);

@@ -33,8 +33,8 @@ interface Builtins {
 
 interface Process {
   readonly versions?: Readonly<Record<string, string>>;
-  readonly execArgv: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
+  readonly execArgv?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
   getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
 }
 
@@ -61,6 +61,7 @@ export function heapUsage(): HeapUsage | undefined {
 /** Warns when live data nears the heap limit, once for each distinct `key`. Returns a function that stops watching. */
 export function watchHeap(key: unknown, logger: Logger): () => void {
   const watcher = [key, logger] as const;
+  if (usage?.isHigh === true && !new Map(watchers).has(key)) report(logger, usage);
   watchers.add(watcher);
   stopObserving ??= observe();
   return () => {
@@ -119,7 +120,7 @@ export class LiveSize {
 
 /** V8 reports only the sum of both generations' limits, and in a small heap the young one can be the larger part. */
 function oldGenerationLimit(process: Process): number {
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ').replaceAll('_', '-');
+  const flags = [process.env?.['NODE_OPTIONS'], ...(process.execArgv ?? [])].join(' ').replaceAll('_', '-');
   const flagMiB = (name: string): number =>
     Number([...flags.matchAll(new RegExp(`-max-${name}-space-size="?(\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
   const totalMiB = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / MiB;
@@ -137,12 +138,13 @@ function record(liveBytes: number, limitBytes: number): void {
   const wasHigh = usage?.isHigh === true;
   const isHigh = liveBytes >= limitBytes * (wasHigh ? NORMAL_SHARE : HIGH_SHARE);
   usage = { liveBytes, limitBytes, isHigh };
-  if (isHigh === wasHigh) return;
+  if (isHigh !== wasHigh) for (const logger of new Map(watchers).values()) report(logger, usage);
+}
+
+function report(logger: Logger, { liveBytes, limitBytes, isHigh }: HeapUsage): void {
   const [live, limit] = [liveBytes, limitBytes].map((bytes) => Math.round(bytes / MiB));
   const size = `the JavaScript heap holds ${live} of ${limit} MiB after garbage collection`;
   const warning = `${size}, counting all data in this thread; this node crashes if the heap fills, and so do the other members if the replicated state is the cause; free memory, or raise node --max-old-space-size`;
-  for (const logger of new Map(watchers).values()) {
-    if (isHigh) logger('warn', warning, { event: 'heap_high', liveBytes, limitBytes });
-    else logger('info', size, { event: 'heap_normal', liveBytes, limitBytes });
-  }
+  if (isHigh) logger('warn', warning, { event: 'heap_high', liveBytes, limitBytes });
+  else logger('info', size, { event: 'heap_normal', liveBytes, limitBytes });
 }
