@@ -51,14 +51,14 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         {
           name: 'program',
           test: matches(
-            /\/(cli\/src\/(?!certificates|tls-files)|core\/src\/(util\/(abort|callbacks|check-options|typos)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml|spaces))|node\/(http-connections|listen-error)))/,
+            /\/(cli\/src\/(?!certificates|tls-files)|core\/src\/(util\/(abort|callbacks|check-options|typos)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml|pitfalls))|node\/(http-connections|listen-error)))/,
           ),
         },
         // The server shares these with the etcd and HTTP ports, which load on demand.
         {
           name: 'requests',
           test: matches(
-            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|monitor\/src\/(access|readiness))\.ts$/,
+            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|observe\/heap|monitor\/src\/(access|readiness))\.ts$/,
           ),
         },
         // The client's backup and bench commands load on demand, and share many small modules with the other commands.
