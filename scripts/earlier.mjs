@@ -10,17 +10,28 @@ const root = resolve(import.meta.dirname, '..');
 const git = (...args) =>
   execFileSync('git', ['-C', root, ...args], { maxBuffer: 256 * 1024 * 1024, stdio: ['ignore', 'pipe', 'ignore'] });
 
-/**
- * Whether the commit exists in this clone. It may be missing from a shallow clone.
- * @param {string} commit
- */
-export function knowsCommit(commit) {
+/** @param {string} name */
+export function isCommit(name) {
   try {
-    git('rev-parse', '--verify', `${commit}^{commit}`);
+    git('rev-parse', '--verify', `${name}^{commit}`);
     return true;
   } catch {
     return false;
   }
+}
+
+/**
+ * Whether a test can run next to an earlier commit. Only a shallow clone or a copy without Git may lack it. In a complete
+ * clone this throws, or rewriting the history would silently turn off the upgrade tests.
+ * @param {string} commit
+ */
+export function knowsCommit(commit) {
+  if (isCommit(commit)) return true;
+  if (!existsSync(join(root, '.git')) || String(git('rev-parse', '--is-shallow-repository')).trim() === 'true')
+    return false;
+  throw new Error(
+    `cannot test next to commit ${commit}: this clone is complete but lacks it; was the history rewritten?`,
+  );
 }
 
 /**

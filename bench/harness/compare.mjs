@@ -1,7 +1,7 @@
 // `--against`: the builds to compare, and whether a difference between them is more than noise.
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { buildEarlier, knowsCommit } from '../../scripts/earlier.mjs';
+import { buildEarlier, isCommit } from '../../scripts/earlier.mjs';
 import { text, UsageError } from './flags.mjs';
 import { isBuilt, root } from './processes.mjs';
 import { median } from './report.mjs';
@@ -23,7 +23,7 @@ export function checkoutsOf(against, directory, { control = true } = {}) {
   if (against === undefined) return checkouts;
   const names = against.split(',');
   for (const name of names) {
-    if ((name !== '' && isBuilt(name)) || knowsCommit(name)) continue;
+    if ((name !== '' && isBuilt(name)) || isCommit(name)) continue;
     throw new UsageError(existsSync(name) ? `${name} is not a built checkout` : `commit ${name} is not in this clone`);
   }
   if (control) checkouts.set('control', root);
