@@ -259,7 +259,7 @@ export function presentApi(top = root) {
 }
 
 /** A deprecated entry point only re-exports another one, so it is checked against that one's record. */
-const sharedRecords = new Map([
+export const sharedRecords = new Map([
   ['kv-program.txt', 'cli-compat.txt'],
   ['proto-storage.txt', 'storage-common.txt'],
   ['proto-transport.txt', 'net-compat.txt'],

@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { missing, presentApi, recordedApi } from '../../scripts/api.mjs';
+import { missing, presentApi, recordedApi, sharedRecords } from '../../scripts/api.mjs';
 
 describe('the public API', () => {
   const present = presentApi();
 
   it('is backward compatible with the recorded API ("pnpm api" records additions)', () => {
     expect(missing(recordedApi(), present)).toEqual([]);
+  });
+
+  it('equals the record, so that a new export is protected too (run "pnpm api")', () => {
+    const recorded = recordedApi();
+    const stale = [...present].filter(([name, text]) => !sharedRecords.has(name) && recorded.get(name) !== text);
+    expect(stale.map(([name]) => name)).toEqual([]);
   });
 
   it('has a record for every entry point, including those that share one', () => {
