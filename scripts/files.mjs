@@ -45,3 +45,12 @@ export function occursInTests(pattern, testFiles) {
   }
   return false;
 }
+
+/**
+ * Whether a test file belongs to the gate, and would run unchanged in the long tier. The size, the modes and the seed of
+ * a run reach a test only through environment variables.
+ * @param {string} file
+ */
+export function repeatsGate(file) {
+  return !file.endsWith('.long.test.ts') && !occursInTests(/RAFT_LONG|RAFT_SEED|CONTRACT_MODES/, [file]);
+}

@@ -1,14 +1,15 @@
 // pnpm test                             runs the quick tests: *.test.ts
 // pnpm test --all                       also runs *.slow.test.ts, as .ci/run does; same as pnpm test:all
 // pnpm test FILE|FOLDER … [-t NAME]     runs the given tests of any tier
-// pnpm test:long [FILE|FOLDER …]        runs every test, or the given ones, in every mode; skips the files that have
-//                                       already passed with the same code and seed
+// pnpm test:long [FILE|FOLDER …]        runs what the gate does not, or the given tests, in every mode; skips the files
+//                                       that have already passed with the same code and seed
 // pnpm test:long --fresh                forgets the earlier results of the selected files
 // pnpm test:long --shard 2/8            runs one part
-// pnpm test:long --exhaustive           also tries every position of the sweeps, which takes hours
+// pnpm test:long --exhaustive           runs every file, every release and every position of the sweeps, which takes hours
 // As the `test` script of a package, it selects only from that package's tests.
 import { relative, resolve } from 'node:path';
 import { createVitest, parseCLI } from 'vitest/node';
+import { repeatsGate } from './files.mjs';
 import { root } from './packages.mjs';
 import { Inputs } from './test-run/inputs.mjs';
 import { Journal } from './test-run/journal.mjs';
@@ -64,11 +65,15 @@ function openJournal(files) {
 
 /** Omits the passed files only after sharding, so that a file stays in its shard. */
 class ResumingSequencer extends Sequencer {
-  /** @override @param {import('vitest/node').TestSpecification[]} files */
-  async sort(files) {
+  /** @override @param {import('vitest/node').TestSpecification[]} selected */
+  async sort(selected) {
+    const files =
+      isLong && !isExhaustive && !isSelected ? selected.filter(({ moduleId }) => !repeatsGate(moduleId)) : selected;
+    if (files.length < selected.length)
+      console.log(`Leaving ${selected.length - files.length} files to pnpm test:all, where they run unchanged`);
     const remaining = journal?.resume(files, { fresh }) ?? files;
     // In any other run, this option would also let an empty suite pass.
-    if (files.length > 0 && remaining.length === 0) this.ctx.config.passWithNoTests = true;
+    if (selected.length > 0 && remaining.length === 0) this.ctx.config.passWithNoTests = true;
     return super.sort(remaining);
   }
 }

@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../support/cleanup.js';
 import { root } from './files.js';
 
 /** Creates a repository with the real scripts, and one test file for each body. `broken` is true until `repair()`. */
-function repository(bodies: Record<string, string>) {
+function repository(bodies: Record<string, string>, gateOnly: string[] = []) {
   const cwd = temporaryDirectory();
   const append = (path: string, text = '\n') => appendFileSync(join(cwd, path), text);
   for (const folder of ['apps', 'packages', 'proto', 'reports', 'node_modules']) mkdirSync(join(cwd, folder));
@@ -19,7 +19,8 @@ function repository(bodies: Record<string, string>) {
   for (const [name, body] of Object.entries(bodies)) {
     append(
       `${name}.test.ts`,
-      `import fs from 'node:fs';
+      `${gateOnly.includes(name) ? '' : '// RAFT_LONG'}
+      import fs from 'node:fs';
       import { afterAll, describe, test } from 'vitest';
       const broken = fs.existsSync('reports/broken');
       const forever = () => new Promise(() => console.log('waiting'));
@@ -146,4 +147,12 @@ test('the shards together are one run', async () => {
   expect(await run(['--shard', '1/2'])).toMatchObject({ status: 0, ran: 'ac' });
   expect(await run(['--shard', '2/2'])).toMatchObject({ status: 0, ran: 'b' });
   expect(await run()).toMatchObject({ status: 0, ran: '' });
+});
+
+test('leaves a file that would run unchanged to the gate, unless it is selected or the run is exhaustive', async () => {
+  const { run } = repository({ a: passes, b: passes, 'c.long': passes }, ['b', 'c.long']);
+  const ran = async (...args: string[]) => (await run(args)).ran.replaceAll(/[^abc]/g, '');
+  expect(await ran()).toBe('ac');
+  expect(await ran('b.test')).toBe('b');
+  expect(await ran('--exhaustive')).toBe('abc');
 });
