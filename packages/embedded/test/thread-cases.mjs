@@ -67,8 +67,7 @@ const cases = {
   },
 
   async 'reports a startup error if a terminating worker does not keep the process alive, as in Bun 1.3'() {
-    // oxlint-disable-next-line typescript/unbound-method -- It is called with its worker.
-    const { terminate } = Worker.prototype;
+    const terminate = Reflect.get(Worker.prototype, 'terminate');
     Worker.prototype.terminate = async function () {
       const code = await terminate.call(this);
       await sleep(100, undefined, { ref: false });

@@ -17,7 +17,7 @@ const node = await startNode({
   stateMachine: customers,
   service: nodeService,
 });
-process.once('SIGTERM', () => node.stop());
+process.once('SIGTERM', () => void node.stop());
 process.stdin.on('end', () => process.exit(1)).resume();
 process.stdin.unref();
 await node.read(['email', ''], { timeoutMs: 60_000 });

@@ -53,8 +53,9 @@ describe('log compaction (paper, section 7)', () => {
   it('the same snapshot compacts further after retainedEntries is lowered', () => {
     const cluster = behind({ retainedEntries: 4 });
     const raft = cluster.raft('1');
-    const meta = raft.state.snapshot!;
-    cluster.call('1', (_, now) => raft.configure({ ...raft.state.options, retainedEntries: 0 }, now));
+    const meta = cluster.disks.get('1')!.snapshot!.meta;
+    const times = { heartbeatIntervalMs: HEARTBEAT_MS, commitNoticeDelayMs: 1, electionTimeoutMs: ELECTION_MS };
+    cluster.call('1', (_, now) => raft.configure({ ...times, maxUncommittedBytes: 1e6, retainedEntries: 0 }, now));
     cluster.call('1', (_, now) => raft.snapshotTaken(meta, now));
     expect(raft.firstIndex).toBe(meta.index + 1);
   });
