@@ -6,7 +6,7 @@
 export { KvClient } from './kv-client.js';
 export type { KvClientOptions, ListOptions } from './kv-client.js';
 export type { ElectionOptions } from './jobs/election.js';
-export type { StandardSchema } from './client/json-codec.js';
+export type { StandardSchema } from './client/json/json-codec.js';
 export type {
   JsonChange,
   JsonItem,
@@ -17,7 +17,7 @@ export type {
   JsonSetResult,
   JsonStore,
   JsonWatch,
-} from './client/json-types.js';
+} from './client/json/json-types.js';
 export type { Lease } from './client/leases/lease.js';
 export type { LockInfo, RevokeLeaseResult } from './client/leases/lease-admin.js';
 export type { LeaseOptions } from './client/leases/leases.js';
@@ -34,9 +34,9 @@ export type {
   SetCondition,
   SetOptions,
 } from './client/writes.js';
-export type { MirrorItem } from './client/mirror-items.js';
-export type { KvMirror, MirrorOptions } from './client/mirror.js';
-export type { KvWatch, WatchOptions, WatchSelection } from './client/watch.js';
+export type { MirrorItem } from './client/mirrors/mirror-items.js';
+export type { KvMirror, MirrorOptions } from './client/mirrors/mirror.js';
+export type { KvWatch, WatchOptions, WatchSelection } from './client/watches/watch.js';
 export { HistoryGoneError, InvalidValueError, LeaseLostError, LeaseNotFoundError } from './errors.js';
 export type { SchemaIssue } from './errors.js';
 export type { Peers, ServerStatus as KvStatus } from '@raft/service';

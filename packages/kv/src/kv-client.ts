@@ -40,8 +40,8 @@ import { changesDelete, changesRead, changesReadOf, changesSet } from './unsafe-
 import { compareAndSetRequest, type Expected } from './wire/command.js';
 import { Arguments, checkItems, rejectUndefined } from './client/arguments.js';
 import { type ElectionOptions, whileLeader } from './jobs/election.js';
-import type { JsonOptions, JsonStore } from './client/json-types.js';
-import { PrefixedJson } from './client/json.js';
+import type { JsonOptions, JsonStore } from './client/json/json-types.js';
+import { PrefixedJson } from './client/json/json.js';
 import { DeleteCommand, GetRequest, SetCommand, TtlSetCommand } from './client/key-request.js';
 import { KvDispatcher } from './client/kv-dispatcher.js';
 import {
@@ -62,7 +62,7 @@ import {
   semaphoreOptionNames,
   type TryLockResult,
 } from './client/locks/locks.js';
-import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './client/mirror.js';
+import { type KvMirror, Mirror, type MirrorOptions, type Prepare } from './client/mirrors/mirror.js';
 import { once, type OnceOptions, type OnceResult } from './jobs/once.js';
 import { clientParts } from './client/parts.js';
 import { Shutdown } from './client/shutdown.js';
@@ -70,8 +70,8 @@ import { stoppable, type UnlessStopped } from './client/stoppable.js';
 import { detachedValue, type Transaction, Transactions } from './client/transactions.js';
 import { Ttls } from './client/ttls.js';
 import { Updates } from './client/updates.js';
-import { WatchCursor } from './client/watch-cursor.js';
-import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './client/watch.js';
+import { WatchCursor } from './client/watches/watch-cursor.js';
+import { type KvWatch, Watch, type WatchOptions, type WatchSelection } from './client/watches/watch.js';
 import {
   type AnySetOptions,
   type ConditionalDeleteResult,

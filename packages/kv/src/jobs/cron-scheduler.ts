@@ -11,7 +11,7 @@ import type { Dispatcher } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
 import type { Locks } from '../client/locks/locks.js';
 import { LinkedController } from '../client/signals.js';
-import { WatchCursor } from '../client/watch-cursor.js';
+import { WatchCursor } from '../client/watches/watch-cursor.js';
 import { DueQueue } from '../due-queue.js';
 import { HistoryGoneError, LeaseLostError } from '../errors.js';
 import type { KvChange } from '../types.js';

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
-import { InvalidValueError, type SchemaIssue } from '../errors.js';
+import { InvalidValueError, type SchemaIssue } from '../../errors.js';
 
 /** @inline */
 type Validation<Value> =

@@ -1,10 +1,10 @@
 import type { CallOptions, LogIndex } from '@raft/core';
 import { checkType } from '@raft/core/internal';
-import { toBinary, toBytes } from '../bytes.js';
-import type { KvChange } from '../types.js';
+import { toBinary, toBytes } from '../../bytes.js';
+import type { KvChange } from '../../types.js';
 import type { JsonChange, JsonItem, JsonMirror } from './json-types.js';
-import type { MirrorItem } from './mirror-items.js';
-import type { KvMirror } from './mirror.js';
+import type { MirrorItem } from '../mirrors/mirror-items.js';
+import type { KvMirror } from '../mirrors/mirror.js';
 
 /** Reports an invalid item and resolves with undefined. */
 type Decode<Value> = (item: MirrorItem) => Promise<JsonItem<Value> | undefined>;

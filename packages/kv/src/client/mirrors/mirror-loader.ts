@@ -1,10 +1,10 @@
 import { type LogIndex, RaftError, type ReadOptions, TimeoutError } from '@raft/core';
 import type { Dispatcher } from '@raft/service/internal';
-import { toBinary } from '../bytes.js';
-import type { KvPage } from '../types.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import { toBinary } from '../../bytes.js';
+import type { KvPage } from '../../types.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { applyChange, type Items } from './mirror-items.js';
-import { WatchCursor } from './watch-cursor.js';
+import { WatchCursor } from '../watches/watch-cursor.js';
 
 /** Reads a page of a mirror's prefix. */
 export type ListPage = (

@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
-import { toBinary } from '../bytes.js';
-import type { KvChange } from '../types.js';
+import { toBinary } from '../../bytes.js';
+import type { KvChange } from '../../types.js';
 
 /** A key in a mirror. Its bytes are shared with the mirror and must not be modified. */
 export interface MirrorItem {

@@ -1,10 +1,10 @@
 import type { CallOptions, LogIndex, ReadOptions } from '@raft/core';
-import type { InvalidValueError } from '../errors.js';
-import type { DeleteResult, ExpireResult, KvValue, SetResult } from '../types.js';
+import type { InvalidValueError } from '../../errors.js';
+import type { DeleteResult, ExpireResult, KvValue, SetResult } from '../../types.js';
 import type { StandardSchema } from './json-codec.js';
-import type { KvMirror, MirrorOptions } from './mirror.js';
-import type { WatchOptions } from './watch.js';
-import type { ConditionalDeleteResult, DeleteCondition, SetCondition, SetOptions } from './writes.js';
+import type { KvMirror, MirrorOptions } from '../mirrors/mirror.js';
+import type { WatchOptions } from '../watches/watch.js';
+import type { ConditionalDeleteResult, DeleteCondition, SetCondition, SetOptions } from '../writes.js';
 
 export interface JsonOptions<Value, Input = Value> {
   /** Validates every value that is written or read. Writes take its input type, and reads return its output type. */

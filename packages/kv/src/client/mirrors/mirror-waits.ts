@@ -1,5 +1,5 @@
 import { type Clock, type LogIndex, onAbort, TimeoutError } from '@raft/core';
-import { abortedError, LinkedController } from './signals.js';
+import { abortedError, LinkedController } from '../signals.js';
 
 interface Waiter {
   readonly revision: LogIndex;

@@ -9,15 +9,15 @@ import {
   noOptions,
 } from '@raft/core/internal';
 import { checkCall, type Dispatcher, type History } from '@raft/service/internal';
-import { type Bytes, checkBytes, toBinary, toBytes } from '../bytes.js';
-import type { KvChange } from '../types.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import { type Bytes, checkBytes, toBinary, toBytes } from '../../bytes.js';
+import type { KvChange } from '../../types.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { applyChange, difference, type Items, type MirrorItem } from './mirror-items.js';
 import { isGap, type ListPage, MirrorLoader } from './mirror-loader.js';
 import { MirrorWaits } from './mirror-waits.js';
-import { errorReporter } from './report-errors.js';
-import { abortedError, LinkedController, unlessAborted } from './signals.js';
-import type { WatchCursor } from './watch-cursor.js';
+import { errorReporter } from '../report-errors.js';
+import { abortedError, LinkedController, unlessAborted } from '../signals.js';
+import type { WatchCursor } from '../watches/watch-cursor.js';
 
 export interface MirrorOptions {
   /**

@@ -1,9 +1,9 @@
 import { type Address, type LogIndex, TimeoutError } from '@raft/core';
 import { type Dispatcher, type History, type LongPoll, LongPolls, type PreparedRequest } from '@raft/service/internal';
-import { pollGroupBytes } from '../limits.js';
-import type { KvChanges } from '../types.js';
-import type { KeyValueResponse, PollResult } from '../wire/response.js';
-import { abortedError, unlessAborted } from './signals.js';
+import { pollGroupBytes } from '../../limits.js';
+import type { KvChanges } from '../../types.js';
+import type { KeyValueResponse, PollResult } from '../../wire/response.js';
+import { abortedError, unlessAborted } from '../signals.js';
 
 /** The fields of a WatchRequest that a shared poll sets. */
 export interface PollPosition {

@@ -1,9 +1,9 @@
 import type { LogIndex } from '@raft/core';
-import type { Bytes } from '../bytes.js';
-import type { KvChange, KvSelection } from '../types.js';
-import type { KvDispatcher } from './kv-dispatcher.js';
-import { LinkedController, unlessAborted } from './signals.js';
-import { stoppable, type UnlessStopped } from './stoppable.js';
+import type { Bytes } from '../../bytes.js';
+import type { KvChange, KvSelection } from '../../types.js';
+import type { KvDispatcher } from '../kv-dispatcher.js';
+import { LinkedController, unlessAborted } from '../signals.js';
+import { stoppable, type UnlessStopped } from '../stoppable.js';
 import { copyChange, WatchCursor } from './watch-cursor.js';
 
 /** Selects one key, or all keys with a prefix; an empty prefix selects every key. Strings are taken as UTF-8. */

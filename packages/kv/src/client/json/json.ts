@@ -1,10 +1,10 @@
 import { type CallOptions, InvalidArgumentError, type Logger, type LogIndex, type ReadOptions } from '@raft/core';
 import { callOptionNames, checkOptional, checkOptions, checkType, noOptions } from '@raft/core/internal';
 import { checkCall } from '@raft/service/internal';
-import { type Bytes, toBinary, toBytes } from '../bytes.js';
-import { InvalidValueError } from '../errors.js';
-import type { DeleteResult, ExpireResult, KvChange, KvItem, KvValue, SetResult } from '../types.js';
-import { rejectUndefined } from './arguments.js';
+import { type Bytes, toBinary, toBytes } from '../../bytes.js';
+import { InvalidValueError } from '../../errors.js';
+import type { DeleteResult, ExpireResult, KvChange, KvItem, KvValue, SetResult } from '../../types.js';
+import { rejectUndefined } from '../arguments.js';
 import { JsonCodec } from './json-codec.js';
 import { DecodedItems } from './json-mirror.js';
 import type {
@@ -18,12 +18,12 @@ import type {
   JsonStore,
   JsonWatch,
 } from './json-types.js';
-import { checkMirrorOptions, type KvMirror, type MirrorOptions, type Prepare } from './mirror.js';
-import { errorReporter } from './report-errors.js';
-import { stoppable } from './stoppable.js';
-import type { KeyLifetime } from './transactions.js';
-import type { Updates } from './updates.js';
-import type { KvWatch, WatchOptions, WatchSelection } from './watch.js';
+import { checkMirrorOptions, type KvMirror, type MirrorOptions, type Prepare } from '../mirrors/mirror.js';
+import { errorReporter } from '../report-errors.js';
+import { stoppable } from '../stoppable.js';
+import type { KeyLifetime } from '../transactions.js';
+import type { Updates } from '../updates.js';
+import type { KvWatch, WatchOptions, WatchSelection } from '../watches/watch.js';
 import {
   type AnySetOptions,
   type ConditionalDeleteResult,
@@ -32,7 +32,7 @@ import {
   rejectLease,
   type SetCondition,
   type SetOptions,
-} from './writes.js';
+} from '../writes.js';
 
 type ByteListOptions = Omit<JsonListOptions, 'after'> & { readonly after?: Bytes | undefined };
 

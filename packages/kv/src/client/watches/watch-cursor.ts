@@ -9,10 +9,10 @@ import {
   type PreparedRequest,
   protoRequest,
 } from '@raft/service/internal';
-import { toBinary } from '../bytes.js';
-import { HistoryGoneError } from '../errors.js';
-import type { KvChange, KvChanges, KvSelection } from '../types.js';
-import type { KeyValueResponse } from '../wire/response.js';
+import { toBinary } from '../../bytes.js';
+import { HistoryGoneError } from '../../errors.js';
+import type { KvChange, KvChanges, KvSelection } from '../../types.js';
+import type { KeyValueResponse } from '../../wire/response.js';
 import { type PollPosition, WatchPolls } from './watch-polls.js';
 
 /**
