@@ -1,7 +1,7 @@
 import { startNode } from '@raft/core';
 import type { Address, Logger, LogLevel } from '@raft/core';
 import { kvService, KvStateMachine } from '@raft/kv';
-import { generateNodeId } from '../../packages/member/src/autopilot/api.js';
+import { generateNodeId } from '../../packages/member/src/autopilot/shared/api.js';
 import { startAutopilot } from '../../packages/member/src/autopilot/autopilot.js';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';

@@ -3,8 +3,8 @@ import { InvalidArgumentError } from '@raft/core';
 import type { Address, Connector, NodeId } from '@raft/core';
 import { createDiscovery, defaultListen, findOwnAddress, isConstant, tlsForDiscovery } from '@raft/net/internal';
 import { storedNodeId } from '@raft/storage-common/internal';
-import { generateNodeId } from './autopilot/api.js';
-import type { Autopilot } from './autopilot/api.js';
+import { generateNodeId } from './autopilot/shared/api.js';
+import type { Autopilot } from './autopilot/shared/api.js';
 import { startAutopilot } from './autopilot/autopilot.js';
 import type { DiscoveredMembers, Identity, MemberNode, MemberOptions } from './options.js';
 

@@ -1,6 +1,6 @@
 import type { Logger } from '@raft/core';
 import { recordElapsedTime } from '@raft/kv/internal';
-import type { Autopilot } from './autopilot/api.js';
+import type { Autopilot } from './autopilot/shared/api.js';
 import type { MemberNode } from './options.js';
 
 export interface HandoverOptions {

@@ -3,7 +3,7 @@ import { createNode, RaftError } from '@raft/core';
 import type { CallHandler, CommandVersions, Logger } from '@raft/core';
 import { describeThrown, firstVersion, internalsOf, secondVersion, versionPair } from '@raft/core/internal';
 import { KvMemory, kvService, KvStateMachine, learnMemory } from '@raft/kv';
-import type { Autopilot } from './autopilot/api.js';
+import type { Autopilot } from './autopilot/shared/api.js';
 import { caughtUp } from './caught-up.js';
 import type { ReadyLimits } from './caught-up.js';
 import type { Discovery, prepareDiscovery } from './discovery.js';

@@ -3,7 +3,7 @@ import type { StateMachine, Storage, Transport } from '@raft/core';
 import type { KvAnswer, KvNode, KvQuery, KvResult, KvServiceOptions, KvStateMachine } from '@raft/kv';
 import type { Discover, TlsConfig } from '@raft/net';
 import type { createDiscovery, findOwnAddress } from '@raft/net/internal';
-import type { AutopilotSettings, Scratch } from './autopilot/api.js';
+import type { AutopilotSettings, Scratch } from './autopilot/shared/api.js';
 import type { CommandStyle } from './suggestions.js';
 
 export type MemberNode = RaftNode<Uint8Array, KvResult, KvQuery, KvAnswer>;

@@ -1,7 +1,7 @@
 import { AbortedError, NodeStoppedError, TimeoutError } from '@raft/core';
 import type { CallOptions, RaftError } from '@raft/core';
 import { checkCallOptions } from '@raft/core/internal';
-import type { Context } from './context.js';
+import type { Context } from './shared/context.js';
 
 /** Tracks whether a member has caught up since it joined, and the callers of `ready`. */
 export class Readiness {

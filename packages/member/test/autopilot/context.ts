@@ -1,5 +1,5 @@
-import type { Context } from '../../src/autopilot/context.js';
-import { timingOf } from '../../src/autopilot/timing.js';
+import type { Context } from '../../src/autopilot/shared/context.js';
+import { timingOf } from '../../src/autopilot/shared/timing.js';
 
 /** The context of the ephemeral voter `a` in the cluster `own`, with a clock that the test advances. */
 export function fakeContext(rest: Partial<Context> = {}) {

@@ -1,4 +1,4 @@
-import type { Report } from '../../src/autopilot/report.js';
+import type { Report } from '../../src/autopilot/shared/report.js';
 
 export const ids = ['a', 'b', 'c'];
 
