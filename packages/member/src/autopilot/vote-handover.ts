@@ -1,5 +1,5 @@
 import type { Address, MemberStatus } from '@raft/core';
-import type { HandoverOptions } from './shared/api.js';
+import type { VoteHandoverOptions } from './shared/api.js';
 import type { Contacts } from './sources/contacts.js';
 import type { Context } from './shared/context.js';
 import type { Lookups } from './sources/lookups.js';
@@ -16,7 +16,7 @@ interface Ending {
 }
 
 /** Stops an instance gracefully: announces the shutdown, and waits until the leader has acted on it. */
-export class Handover {
+export class VoteHandover {
   state: RunState = 'running';
   readonly #context: Context;
   readonly #contacts: Contacts;
@@ -53,7 +53,7 @@ export class Handover {
   }
 
   /** See `Autopilot.beginHandOver`. */
-  begin({ leave = false, timeoutMs = this.#context.timing.alarmMs }: HandoverOptions): void {
+  begin({ leave = false, timeoutMs = this.#context.timing.warnAfterMs }: VoteHandoverOptions): void {
     if (this.#ending !== undefined) return;
     this.state = 'stopping';
     this.#leaves ||= leave;
@@ -64,13 +64,13 @@ export class Handover {
   }
 
   /** See `Autopilot.handOver`. */
-  end(options: HandoverOptions): Promise<void> {
+  end(options: VoteHandoverOptions): Promise<void> {
     if (this.#ending !== undefined) return this.#ending.done;
     const { clock, timing } = this.#context;
     this.begin(options);
     let resolve!: () => void;
     const done = new Promise<void>((settle) => (resolve = settle));
-    this.#ending = { startedAt: clock.now(), timeoutMs: options.timeoutMs ?? timing.alarmMs, done, resolve };
+    this.#ending = { startedAt: clock.now(), timeoutMs: options.timeoutMs ?? timing.warnAfterMs, done, resolve };
     return done;
   }
 

@@ -5,7 +5,7 @@ import { isSuccessor } from './rules/healing.js';
 import type { Report } from './shared/report.js';
 
 /** Reports the conditions that the autopilot cannot resolve. Each is logged when it begins. */
-export class Alarms {
+export class Warnings {
   readonly #context: Context;
   /** When each other cluster was last seen, by UUID. */
   readonly #otherClusters = new Map<string, number>();
@@ -25,7 +25,7 @@ export class Alarms {
   get otherClusters(): number {
     const { clock, timing } = this.#context;
     for (const [uuid, at] of this.#otherClusters) {
-      if (clock.now() - at > 3 * timing.patrolMs) this.#otherClusters.delete(uuid);
+      if (clock.now() - at > 3 * timing.scanMs) this.#otherClusters.delete(uuid);
     }
     return this.#otherClusters.size;
   }
@@ -40,7 +40,7 @@ export class Alarms {
     // A survivor of an earlier cluster joins the later one without help.
     const earlier = self.lastIndex < other.lastIndex ? self : other;
     if (!earlier.hasDirectory && earlier.leaderAddress === '') return;
-    // A cluster also joins its successor automatically, so delay the alarm. Joining fails only if the cluster runs an
+    // A cluster also joins its successor automatically, so delay the warning. Joining fails only if the cluster runs an
     // earlier release or cannot reach the successor.
     if (isSuccessor(self, other) || isSuccessor(other, self)) {
       if (this.#relative?.uuid !== clusterUuid) this.#relative = { uuid: clusterUuid, since: clock.now() };
@@ -67,7 +67,7 @@ export class Alarms {
     // `ledAt` moves back when a suspension ends, but no election was possible until then.
     this.#leaderlessSince = Math.max(ledAt, this.#leaderlessSince);
     const leaderlessMs = now - this.#leaderlessSince;
-    const isLost = leaderlessMs >= timing.alarmMs;
+    const isLost = leaderlessMs >= timing.warnAfterMs;
     if (isLost && !this.#hasLoggedNoLeader) {
       const { voters, outgoing, addresses } = control.raft.configuration;
       const list = (ids: readonly string[]): string => ids.map((id) => `${id} (${addresses[id]})`).join(', ');
@@ -96,7 +96,7 @@ export class Alarms {
       return;
     }
     if (this.#wait?.reason !== reason) this.#wait = { reason, since: now };
-    if (!this.#hasLoggedStall && now - (this.#waitingSince ??= now) >= 3 * timing.alarmMs) {
+    if (!this.#hasLoggedStall && now - (this.#waitingSince ??= now) >= 3 * timing.warnAfterMs) {
       this.#hasLoggedStall = true;
       log('warn', 'discovery_stalled', `this instance has still not joined a cluster: waiting for ${reason}`);
     } else if (reason !== this.#loggedReason && now - this.#wait.since >= timing.deadMs) {

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { resolveAutopilotSettings } from '../../src/autopilot/shared/api.js';
 import type { Context } from '../../src/autopilot/shared/context.js';
-import { Fence } from '../../src/autopilot/guards/leadership-guard.js';
+import { LeadershipGuard } from '../../src/autopilot/guards/leadership-guard.js';
 import { Lookups } from '../../src/autopilot/sources/lookups.js';
 import { Members } from '../../src/autopilot/sources/members.js';
 import { Occupants } from '../../src/autopilot/sources/occupants.js';
@@ -25,7 +25,7 @@ function start(rest: Partial<Context> = {}) {
   for (const member of [b, c]) members.record(member);
   const occupants = new Occupants(context, lookups);
   const contacts = { poll() {}, refusing: () => new Set() } as never;
-  const fence = new Fence(
+  const guard = new LeadershipGuard(
     { context, contacts, lookups, members, occupants },
     new Restart({ context, contacts, lookups }),
   );
@@ -34,13 +34,13 @@ function start(rest: Partial<Context> = {}) {
     dns.listed = listed;
     for (const end = time.now + ms; time.now < end; await Promise.resolve()) {
       time.now += 100;
-      for (const one of responding) fence.receiveResponse(one.address, one, time.now);
+      for (const one of responding) guard.receiveResponse(one.address, one, time.now);
       occupants.step(time.now);
-      fence.step(time.now);
+      guard.step(time.now);
     }
     return context.control.suspension === undefined;
   }
-  return { context, dns, events, fence, occupants, time, mayLeadAfter };
+  return { context, dns, events, guard, occupants, time, mayLeadAfter };
 }
 
 it.each<[string, string[] | 'failing']>([
@@ -106,12 +106,12 @@ it('looks for a successor after a long pause', async () => {
 });
 
 it('lets the leader remove a silent member only after a lookup has listed this side', async () => {
-  const { fence, mayLeadAfter } = start();
+  const { guard, mayLeadAfter } = start();
   await mayLeadAfter(1000, [b, c], all);
   await mayLeadAfter(4000, [b], 'failing');
-  expect(fence.mayForget(1000)).toBe(false);
+  expect(guard.mayForget(1000)).toBe(false);
   await mayLeadAfter(1000, [b], all);
-  expect(fence.mayForget(1000)).toBe(true);
+  expect(guard.mayForget(1000)).toBe(true);
 });
 
 it('makes no lookups while every member responds and has been listed', async () => {
@@ -130,10 +130,10 @@ it.each([
     const lookups = { listedAt: new Map(), start() {} };
     const sources = { context, lookups, contacts: { poll() {} }, occupants: { at() {} } };
     const members = { isAutomatic: () => true, hasStopped: () => false, get() {} };
-    const fence = new Fence({ ...sources, members } as never, new Restart(sources as never));
+    const guard = new LeadershipGuard({ ...sources, members } as never, new Restart(sources as never));
     for (const id of ['b', 'c'])
-      fence.receiveResponse(`${id}:1`, report(id, { hasLog: true, clusterUuid: 'other', lastIndex }), 7000);
-    fence.step(7000);
+      guard.receiveResponse(`${id}:1`, report(id, { hasLog: true, clusterUuid: 'other', lastIndex }), 7000);
+    guard.step(7000);
     expect(context.control.suspension !== undefined).toBe(isSuspended);
   },
 );
@@ -148,8 +148,8 @@ it('looks up every 500 ms while a member is missing', async () => {
 });
 
 it.each([true, false])('tells the Raft core to expect healing only if ephemeral (%s)', (ephemeral) => {
-  const { context, fence } = start({ ephemeral });
+  const { context, guard } = start({ ephemeral });
   const expectHealing = vi.spyOn(context.control, 'expectHealing');
-  fence.step(0);
+  guard.step(0);
   expect(expectHealing).toHaveBeenCalledTimes(Number(ephemeral));
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Census } from '../../src/autopilot/leading/member-health.js';
+import { MemberHealth } from '../../src/autopilot/leading/member-health.js';
 import { Members } from '../../src/autopilot/sources/members.js';
 import { fakeContext } from './context.js';
 
@@ -7,10 +7,10 @@ test('a pause of the leader does not count toward removeAfterMs', () => {
   const { context, time } = fakeContext({ ephemeral: false });
   const progress = new Map([['b', { hasAnswered: true, contactAt: time.now }]]);
   Object.assign(context.control.raft, { progress, hasCaughtUp: () => true });
-  const census = new Census(context, new Members(context), { mayForget: () => true } as never, undefined);
+  const health = new MemberHealth(context, new Members(context), { mayForget: () => true } as never, undefined);
   function expiredAfter(ms: number): string[] {
-    census.observe((time.now += ms));
-    return census.members(time.now).flatMap(({ id, isExpired }) => (isExpired ? [id] : []));
+    health.observe((time.now += ms));
+    return health.members(time.now).flatMap(({ id, isExpired }) => (isExpired ? [id] : []));
   }
   expect(expiredAfter(120_000)).toEqual([]);
   for (let seconds = 1; seconds < 60; seconds++) expect(expiredAfter(1000)).toEqual([]);

@@ -1,7 +1,7 @@
 import type { MemberStatus } from '@raft/core';
 import { describe, expect, it, vi } from 'vitest';
 import type { Context } from '../../src/autopilot/shared/context.js';
-import { Handover } from '../../src/autopilot/vote-handover.js';
+import { VoteHandover } from '../../src/autopilot/vote-handover.js';
 import { fakeContext } from './context.js';
 
 it.each<[string, string, string, Record<string, 'running' | 'stopping' | 'crashed'>]>([
@@ -22,7 +22,7 @@ it.each<[string, string, string, Record<string, 'running' | 'stopping' | 'crashe
   const members = { hasStopped: () => false, addresses: [] };
   const contacts = { responses: () => new Map(), lacksAutopilot: () => false, send: async () => {} };
   const seeker = { clusterUuid: 'own', hasLog: true };
-  const handover = new Handover(
+  const handover = new VoteHandover(
     context,
     contacts as never,
     {} as never,
@@ -58,7 +58,14 @@ function leave(storage: Partial<Context>, latest: Roles, committed = latest) {
   const members = { hasStopped: (id: string) => id === 'b', addresses: [] };
   const contacts = { responses: () => new Map(), lacksAutopilot: () => false, send: async () => {} };
   const seeker = { clusterUuid: 'own', hasLog: true };
-  const handover = new Handover(context, contacts as never, {} as never, members as never, seeker as never, () => []);
+  const handover = new VoteHandover(
+    context,
+    contacts as never,
+    {} as never,
+    members as never,
+    seeker as never,
+    () => [],
+  );
   void handover.end({ leave: true, timeoutMs: 10_000 });
   return {
     permitWithMembers: (...ids: string[]) =>

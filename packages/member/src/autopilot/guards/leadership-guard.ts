@@ -8,7 +8,7 @@ import { lastSafeAt, mayResume } from '../rules/suspension.js';
 const never = Number.NEGATIVE_INFINITY;
 
 /** Keeps an ephemeral instance from leading while others may be healing its cluster. `suspension.ts` has the argument. */
-export class Fence {
+export class LeadershipGuard {
   readonly isEnabled: boolean;
   readonly #sources: Sources;
   readonly #restart: Restart;
@@ -34,7 +34,10 @@ export class Fence {
     this.#safeAt = restart.isPending ? never : clock.now();
   }
 
-  /** Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not lift the fence. */
+  /**
+   * Whether a member that has been silent since `contactAt` may be removed. A short `removeAfterMs` must not prevent a
+   * suspension.
+   */
   mayForget(contactAt: number): boolean {
     return !this.isEnabled || this.#safeAt > contactAt + this.#sources.context.timing.idleMs;
   }
@@ -115,9 +118,9 @@ export class Fence {
   /** A follower makes no lookups once it has seen every member listed, until a member is missing. */
   #inquire(missing: readonly Address[], now: number): void {
     const { context, contacts, lookups, occupants } = this.#sources;
-    const { idleMs, patrolMs, searchMs } = context.timing;
+    const { idleMs, scanMs, searchMs } = context.timing;
     // A new member is usually listed within seconds, or never.
-    lookups.start(missing.length > 0 || now - this.#allListedAt < patrolMs ? searchMs : patrolMs);
+    lookups.start(missing.length > 0 || now - this.#allListedAt < scanMs ? searchMs : scanMs);
     const unidentified = (lookups.latest ?? []).filter((address) => occupants.at(address) === undefined);
     for (const address of [...missing, ...unidentified]) contacts.poll(address, idleMs);
   }
@@ -136,7 +139,7 @@ export class Fence {
     this.#suspendedAt ??= now;
     // Nothing is wrong if another voter takes over, or if this process was only paused or restarted.
     const unledMs = now - Math.max(this.#suspendedAt, control.raft.leaderContactAt);
-    if (this.#hasLogged || unledMs < (this.#restart.isPending ? timing.alarmMs : timing.replaceMs)) return;
+    if (this.#hasLogged || unledMs < (this.#restart.isPending ? timing.warnAfterMs : timing.replaceMs)) return;
     this.#hasLogged = true;
     log('error', 'cluster_suspended', reason);
   }

@@ -8,7 +8,7 @@ import type { Occupants } from '../sources/occupants.js';
 import type { Sources } from '../sources/sources.js';
 
 /** A leader's search for other clusters and new instances, at the discovered addresses that no live member has. */
-export class Patrol {
+export class DiscoveryScan {
   /** When this leader first reported that it is leaving. */
   leavingSince: number | undefined;
   readonly #context: Context;
@@ -29,7 +29,7 @@ export class Patrol {
 
   step(now: number): void {
     const { timing } = this.#context;
-    if (this.leavingSince === undefined) this.#lookups.start(timing.patrolMs);
+    if (this.leavingSince === undefined) this.#lookups.start(timing.scanMs);
     else this.#lookups.start(this.#lookups.hasResultSince(this.leavingSince) ? timing.searchMs : 0);
     // New instances may not discover this cluster. Contact them within `stableMs`, before they form an empty one.
     for (const address of this.#unclaimed(this.#lookups.recent, now - timing.responsiveMs))

@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
 import type { Context } from '../shared/context.js';
-import type { Fence } from '../guards/leadership-guard.js';
+import type { LeadershipGuard } from '../guards/leadership-guard.js';
 import { idsOf } from '../sources/members.js';
 import type { Members } from '../sources/members.js';
 import { mayPromote } from '../rules/plan.js';
@@ -16,10 +16,10 @@ export interface Reporter {
 export const staysForNow = ({ state, isDraining }: Report): boolean => state === 'running' || isDraining;
 
 /** A leader's observations of the members and applicants during its term. */
-export class Census {
+export class MemberHealth {
   readonly #context: Context;
   readonly #members: Members;
-  readonly #fence: Fence;
+  readonly #guard: LeadershipGuard;
   readonly #since: number;
   /** The leader that this node followed last, and when it last heard from it. */
   readonly #previous: { readonly id: NodeId; readonly contactAt: number } | undefined;
@@ -34,10 +34,10 @@ export class Census {
   /** When this process last resumed. A sole voter keeps its term through a pause, which says nothing about the others. */
   #resumedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(context: Context, members: Members, fence: Fence, previousId: NodeId | undefined) {
+  constructor(context: Context, members: Members, guard: LeadershipGuard, previousId: NodeId | undefined) {
     this.#context = context;
     this.#members = members;
-    this.#fence = fence;
+    this.#guard = guard;
     this.#since = this.#changedAt = this.#observedAt = context.clock.now();
     // After a long outage, the previous leader gets time to reconnect like any other voter.
     const contactAt = Math.max(context.control.raft.leaderContactAt, this.#since - context.timing.idleMs);
@@ -62,7 +62,7 @@ export class Census {
     const stored = control.raft.configuration.addresses[id];
     const { firstAt = this.#since } = this.#reporters.get(id) ?? {};
     const current = control.reachedAt(id) ?? (id === this.#context.id ? stored : address);
-    return current !== stored && clock.now() - firstAt < timing.alarmMs;
+    return current !== stored && clock.now() - firstAt < timing.warnAfterMs;
   }
 
   record(report: Report): void {
@@ -115,7 +115,7 @@ export class Census {
     this.#observedAt = now;
     const ids = idsOf(control.raft.configuration);
     for (const [id, { at }] of this.#reporters) {
-      if (now - at > timing.alarmMs && !ids.includes(id)) this.#reporters.delete(id);
+      if (now - at > timing.warnAfterMs && !ids.includes(id)) this.#reporters.delete(id);
     }
     for (const times of [this.#currentSince, this.#silentAt]) {
       for (const id of times.keys()) if (!ids.includes(id)) times.delete(id);
@@ -123,7 +123,7 @@ export class Census {
     for (const id of ids) {
       const reportedAt = this.#reporters.get(id)?.at ?? this.#since;
       const contactAt = control.raft.progress.get(id)?.contactAt ?? reportedAt;
-      if (contactAt - Math.max(reportedAt, this.#resumedAt) > timing.alarmMs) {
+      if (contactAt - Math.max(reportedAt, this.#resumedAt) > timing.warnAfterMs) {
         this.#members.forget(id);
         this.#reporters.delete(id);
       }
@@ -197,7 +197,7 @@ export class Census {
     const silentSince = !hasAnswered && id === this.#previous?.id ? this.#previous.contactAt : contactAt;
     const isDead = now - silentSince >= deadMs || state === 'stopped';
     const hasTimedOut =
-      Math.min(silentMs, now - this.#resumedAt) >= settings.removeAfterMs && this.#fence.mayForget(contactAt);
+      Math.min(silentMs, now - this.#resumedAt) >= settings.removeAfterMs && this.#guard.mayForget(contactAt);
     const hasAddress = ({ report, at }: Reporter): boolean =>
       report.id !== id && report.address === addresses[id] && at > contactAt;
     const isExpired = isDead && (hasTimedOut || [...this.#reporters.values()].some(hasAddress));

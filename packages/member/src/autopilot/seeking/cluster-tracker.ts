@@ -22,7 +22,7 @@ interface Suspect {
 }
 
 /** Tracks where a cluster may be running and which instances are gone, while this instance has no leader. */
-export class Survey {
+export class ClusterTracker {
   /** The UUID of a cluster that has disappeared from an address where it was seen. Empty if there is none. */
   vanished = '';
   absences: Absences = new Map();
@@ -142,8 +142,11 @@ export class Survey {
     this.#observedAt = undefined;
   }
 
-  /** `joining` is the cluster that this instance has chosen. Also tracks how long lookups omit `founders`, which may have data. */
-  observe(self: Report, joining: string, founders: readonly Address[], now: number): Observation {
+  /**
+   * `joinTarget` is the cluster that this instance has chosen. Also tracks how long lookups omit `founders`, which may
+   * have data.
+   */
+  observe(self: Report, joinTarget: string, founders: readonly Address[], now: number): Observation {
     for (const [address, at] of this.#calledAt)
       if (now - at > this.#context.timing.deadMs) this.#calledAt.delete(address);
     const responses = this.#contacts.responses();
@@ -156,7 +159,7 @@ export class Survey {
       refusing: this.#contacts.refusing(),
     };
     this.#countOmissions(observation, founders, now);
-    this.#updateSuspects(observation, joining, now);
+    this.#updateSuspects(observation, joinTarget, now);
     for (const [id, address] of this.#otherVoters) {
       const found = address === self.address ? self : responses.get(address);
       if ([...responses.values()].some((report) => report.id === id)) this.#replaced.delete(id);
@@ -199,12 +202,16 @@ export class Survey {
     this.absences = trackAbsences(this.absences, { ...observation, addresses }, interval);
   }
 
-  #updateSuspects({ self, addresses, responses }: Omit<Observation, 'suspects'>, joining: string, now: number): void {
+  #updateSuspects(
+    { self, addresses, responses }: Omit<Observation, 'suspects'>,
+    joinTarget: string,
+    now: number,
+  ): void {
     const { ephemeral, settings, timing } = this.#context;
-    for (const [id, at] of this.#stoppedAt) if (now - at > timing.alarmMs) this.#stoppedAt.delete(id);
+    for (const [id, at] of this.#stoppedAt) if (now - at > timing.warnAfterMs) this.#stoppedAt.delete(id);
     for (const [address, report] of responses) {
       const { hasLog, formation, clusterUuid } = report;
-      const isOwn = clusterUuid === joining || clusterUuid === self.clusterUuid;
+      const isOwn = clusterUuid === joinTarget || clusterUuid === self.clusterUuid;
       if (hasLog) this.sawIndex(report.lastIndex, now);
       if (report.id === self.id) this.#suspects.delete(address);
       else if (isGoneForGood(report) || (!hasLog && formation === null)) this.#clear(address);

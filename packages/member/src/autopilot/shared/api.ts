@@ -55,7 +55,7 @@ export interface AutopilotOptions extends AutopilotSettings {
   readonly random?: Random | undefined;
 }
 
-export interface HandoverOptions {
+export interface VoteHandoverOptions {
   /** Also gives up the membership. An in-memory instance always does. Default false. */
   readonly leave?: boolean | undefined;
   /** Default: ten times the maximum election timeout. */
@@ -74,13 +74,13 @@ export interface Autopilot {
    * Starts to hand over this node's leadership and vote. The node remains a member, so that it can serve its application
    * until {@link handOver} is called.
    */
-  beginHandOver(options?: Pick<HandoverOptions, 'leave'>): void;
+  beginHandOver(options?: Pick<VoteHandoverOptions, 'leave'>): void;
   /**
    * Hands over this node's leadership and vote, and tells the other members that it is stopping. Call it after the last
    * write through this node, and then stop the node. Never rejects: if the handover fails, it logs the reason. Later
    * calls return the same promise.
    */
-  handOver(options?: HandoverOptions): Promise<void>;
+  handOver(options?: VoteHandoverOptions): Promise<void>;
 }
 
 /** Starts the autopilot. Call it as soon as the node has started. Throws {@link InvalidArgumentError}. */

@@ -8,7 +8,7 @@ export interface Timing {
   /** Between lookups and polls of an instance that has no leader. */
   readonly searchMs: number;
   /** Between the leader's lookups, which detect other clusters and new instances. */
-  readonly patrolMs: number;
+  readonly scanMs: number;
   /** How long a set of instances must be unchanged before it forms a cluster, and a learner caught up before it votes. */
   readonly stableMs: number;
   /** How long a learner must have kept responding before it replaces a healthy voter, to spread the voters across zones. */
@@ -29,7 +29,7 @@ export interface Timing {
   /** When survivors may assume that it has stopped leading: `suspendMs` plus a margin. Must not exceed `goneMs`. */
   readonly stoppedMs: number;
   /** How long a problem must last before it is logged. Also the default timeout of a handover. */
-  readonly alarmMs: number;
+  readonly warnAfterMs: number;
   /** How long lookups must omit an unreachable ephemeral instance before it counts as gone. */
   readonly goneMs: number;
   /** How long an instance waits before it joins a cluster that may belong to another deployment. */
@@ -44,7 +44,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     idleMs: max,
     requestTimeoutMs: max,
     searchMs: max / 2,
-    patrolMs: 5 * max,
+    scanMs: 5 * max,
     stableMs: max,
     provenMs: 10 * max,
     firstLockMs: Math.min(max, 1000),
@@ -53,7 +53,7 @@ export function timingOf({ min, max }: { readonly min: number; readonly max: num
     deadMs: 3 * max,
     suspendMs: 6 * max,
     stoppedMs: 9 * max,
-    alarmMs: 10 * max,
+    warnAfterMs: 10 * max,
     goneMs: 15 * max,
     doubtMs: 30 * max,
     forgetMs: 120 * max,
