@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SlowQueries } from '../../src/client/slow-queries.js';
+import { SlowQueries } from '../../src/client/servers/slow-queries.js';
 import { blockingCluster } from '../fakes/blocking-cluster.js';
 import { watch } from '../fakes/outcome.js';
 

@@ -1,5 +1,5 @@
-import type { ClientCall } from '../call.js';
-import type { Answer } from '../request.js';
+import type { ClientCall } from '../call/call.js';
+import type { Answer } from '../call/request.js';
 
 /**
  * One step on a call's way to a server. The stages are batching, session, history, retry and connection, in this order.

@@ -1,6 +1,6 @@
 import type { CallOptions } from '@raft/core';
-import type { ServerStatus } from '../status.js';
-import type { ResolvedClientOptions } from './options.js';
+import type { ServerStatus } from '../../status.js';
+import type { ResolvedClientOptions } from '../call/options.js';
 import type { Servers } from './servers.js';
 
 /** Minimum milliseconds between membership refreshes, even after a failover or a failed refresh. */

@@ -1,6 +1,6 @@
 import { type Clock, NotLeaderError } from '@raft/core';
-import { isError, type PreparedRequest } from './request.js';
-import type { Outcome } from './stages/stage.js';
+import { isError, type PreparedRequest } from '../call/request.js';
+import type { Outcome } from './stage.js';
 
 /**
  * Remembers why a server has no cluster, for every timeout of one client. A call's own last error often does not tell:

@@ -1,7 +1,7 @@
 import type { LogIndex } from '@raft/core';
 import { decodeMessage, kvV1 } from '@raft/proto';
-import { proposeBatchTag } from '../wire/batch.js';
-import { clusterResponseFrom } from '../wire/response.js';
+import { proposeBatchTag } from '../../wire/batch.js';
+import { clusterResponseFrom } from '../../wire/response.js';
 import type { Protocol } from './request.js';
 
 export type StateMachineAnswer =

@@ -1,20 +1,20 @@
 import type { CallOptions, LogIndex } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
-import type { ClusterResponse } from '../wire/response.js';
-import type { Command } from './batch.js';
-import { Discovery } from './discovery.js';
-import { KnownHistory } from './known-history.js';
-import { Lifetime } from './lifetime.js';
+import type { ClusterResponse } from '../../wire/response.js';
+import type { Command } from '../call/batch.js';
+import { Discovery } from '../servers/membership-refresh.js';
+import { KnownHistory } from '../call/known-history.js';
+import { Lifetime } from '../call/lifetime.js';
 import { MissingCluster } from './missing-cluster.js';
-import { type ClientOptions, resolveClientOptions, type ResolvedClientOptions } from './options.js';
-import { type Answer, type AnswerOf, type PreparedRequest, type Protocol, statusRequest } from './request.js';
-import { Servers } from './servers.js';
+import { type ClientOptions, resolveClientOptions, type ResolvedClientOptions } from '../call/options.js';
+import { type Answer, type AnswerOf, type PreparedRequest, type Protocol, statusRequest } from '../call/request.js';
+import { Servers } from '../servers/servers.js';
 import { SessionKeeper } from './session-keeper.js';
-import { BatchingStage, type Origin } from './stages/batching.js';
-import { ConnectionStage } from './stages/connection.js';
-import { HistoryStage } from './stages/history.js';
-import { RetryStage } from './stages/retry.js';
-import { SessionStage } from './stages/session.js';
+import { BatchingStage, type Origin } from './batching.js';
+import { ConnectionStage } from './connection.js';
+import { HistoryStage } from './history.js';
+import { RetryStage } from './retry.js';
+import { SessionStage } from './session.js';
 
 /** Connects the stages of a client (see `stages/stage.ts`), and is the entry point for the typed clients above them. */
 export class Dispatcher<Own extends Answer> {
