@@ -22,3 +22,8 @@ export const protocol: Protocol<StateMachineAnswer> = {
     if (answer.type === 'propose') seen.note(answer.index);
   },
 };
+
+/** The name of a command or query. It is empty for a handwritten state machine's calls that have none. */
+export function callNameOf(call: unknown): string {
+  return Array.isArray(call) && typeof call[0] === 'string' ? call[0] : '';
+}

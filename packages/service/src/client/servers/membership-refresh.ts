@@ -1,14 +1,12 @@
 import type { CallOptions } from '@raft/core';
 import type { ServerStatus } from '../../status.js';
 import type { ResolvedClientOptions } from '../call/options.js';
-import type { Servers } from './servers.js';
+import { reachTimeoutMs, type Servers } from './servers.js';
 
 /** Minimum milliseconds between membership refreshes, even after a failover or a failed refresh. */
 const minRefreshMs = 100;
 /** Milliseconds between attempts to reach the leader directly while a follower is forwarding requests. */
 const seekLeaderMs = 1000;
-/** Milliseconds within which a discovered server must respond to count as reachable. */
-export const reachTimeoutMs = 1000;
 
 /** Fetches a server's status, once. */
 type FetchStatus = (address: string, options: CallOptions) => Promise<{ readonly status: ServerStatus }>;

@@ -18,11 +18,6 @@ interface Suspect {
   run: QueryRun | undefined;
 }
 
-/** The name of a command or query. It is empty for a handwritten state machine's calls that have none. */
-export function callNameOf(call: unknown): string {
-  return Array.isArray(call) && typeof call[0] === 'string' ? call[0] : '';
-}
-
 /**
  * Remembers the application's queries that may block their server.
  *

@@ -2,8 +2,7 @@ import { AbortedError, type RaftError, type SubscribeOptions } from '@raft/core'
 import { checkType, onErrorOf } from '@raft/core/internal';
 import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../stages/dispatcher.js';
-import { callNameOf } from '../servers/slow-queries.js';
-import type { StateMachineAnswer } from '../call/state-machine-protocol.js';
+import { callNameOf, type StateMachineAnswer } from '../call/state-machine-protocol.js';
 import { type FeedHost, QueryFeed } from './query-feed.js';
 import { StartQueue } from './start-queue.js';
 import { type Listener, Subscriber } from './subscriber.js';
