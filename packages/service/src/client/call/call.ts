@@ -1,9 +1,9 @@
 import type { RaftError, Timer } from '@raft/core';
-import type { Batch } from './batch.js';
+import type { OutgoingBatch } from './batch.js';
 import type { History } from './known-history.js';
 import type { Answer, PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry-policy.js';
-import type { Slot } from './session-window.js';
+import type { SessionSlot } from './session-window.js';
 
 /** What the batching stage decides when it starts a call. */
 export interface CallLimits {
@@ -17,17 +17,17 @@ export interface CallLimits {
 }
 
 /** Settles the promises of those who wait for a call. */
-export interface Caller {
+export interface CallResolvers {
   resolve(answer: Answer): void;
   reject(error: unknown): void;
 }
 
 /** Only the session stage writes this. */
-export class SessionState {
+export class SessionStageState {
   /** The position of the first command among all commands of the client, from 1. */
   order = 0;
   /** Set while the commands hold sequence numbers. */
-  slot: Slot | undefined;
+  slot: SessionSlot | undefined;
   lostSessions = 0;
   /** When the commands left this stage, and the bytes that were in flight then. */
   sentAt = 0;
@@ -37,26 +37,26 @@ export class SessionState {
   /** Set while the call waits in this stage. */
   timer: Timer | undefined;
 
-  part(from: number, to: number): SessionState {
-    return Object.assign(new SessionState(), this, { order: this.order + from, slot: this.slot?.slice(from, to) });
+  part(from: number, to: number): SessionStageState {
+    return Object.assign(new SessionStageState(), this, { order: this.order + from, slot: this.slot?.slice(from, to) });
   }
 }
 
 /** Only the history stage writes this. */
-export class HistoryState {
+export class HistoryStageState {
   /** The history of the attempts so far, and its id. */
   sentIn: History | undefined;
   id = 0;
 
-  part(): HistoryState {
-    return Object.assign(new HistoryState(), this);
+  part(): HistoryStageState {
+    return Object.assign(new HistoryStageState(), this);
   }
 }
 
 /** Only the retry stage writes this. */
-export class RetryState {
+export class RetryStageState {
   /** The attempt whose response is awaited. The response to any other is ignored. */
-  attempt: Attempt | undefined;
+  attempt: CallAttempt | undefined;
   /** Set during a backoff. */
   timer: Timer | undefined;
   failures = 0;
@@ -83,8 +83,8 @@ export class RetryState {
   /** The calls that have replaced this one. */
   parts: { readonly from: number; readonly part: ClientCall }[] | undefined;
 
-  part(): RetryState {
-    return Object.assign(new RetryState(), this, { refusals: 0, late: undefined, parts: undefined });
+  part(): RetryStageState {
+    return Object.assign(new RetryStageState(), this, { refusals: 0, late: undefined, parts: undefined });
   }
 }
 
@@ -95,7 +95,7 @@ export interface LateAnswer {
 }
 
 /** One attempt at a call. The retry stage sets its limits. */
-export interface Attempt {
+export interface CallAttempt {
   readonly call: ClientCall;
   /** Set if a certain server holds the result. The client may have switched servers since that one responded. */
   readonly address?: string | undefined;
@@ -114,22 +114,22 @@ export interface Attempt {
  */
 export class ClientCall {
   readonly request: PreparedRequest;
-  readonly caller: Caller;
+  readonly caller: CallResolvers;
   /** The number of commands in a batch, and 1 for any other request. */
   readonly size: number;
   readonly limits: CallLimits;
-  readonly session: Readonly<SessionState>;
-  readonly history: Readonly<HistoryState>;
-  readonly retry: Readonly<RetryState>;
+  readonly session: Readonly<SessionStageState>;
+  readonly history: Readonly<HistoryStageState>;
+  readonly retry: Readonly<RetryStageState>;
 
   constructor(
     request: PreparedRequest,
-    caller: Caller,
+    caller: CallResolvers,
     size: number,
     limits: CallLimits,
-    session: SessionState = new SessionState(),
-    history: HistoryState = new HistoryState(),
-    retry: RetryState = new RetryState(),
+    session: SessionStageState = new SessionStageState(),
+    history: HistoryStageState = new HistoryStageState(),
+    retry: RetryStageState = new RetryStageState(),
   ) {
     this.request = request;
     this.caller = caller;
@@ -162,7 +162,7 @@ export class ClientCall {
   /** Returns a call that continues with some commands of this batch, under the same deadline and sequence numbers. */
   part(from: number, to: number): ClientCall {
     const { request, limits, session, history, retry } = this;
-    const batch = (request as Batch).slice(from, to);
+    const batch = (request as OutgoingBatch).slice(from, to);
     return new ClientCall(batch, batch, to - from, limits, session.part(from, to), history.part(), retry.part());
   }
 }

@@ -1,7 +1,7 @@
 import { AbortedError, type Clock, onAbort, type Timer } from '@raft/core';
 
 /** Knows whether the client is closed, and ends every wait when it closes. */
-export class Lifetime {
+export class ClientLifetime {
   readonly clock: Clock;
   readonly #wakers = new Set<() => void>();
   #isClosed = false;

@@ -1,9 +1,9 @@
 import { type CallOptions, type Clock, TimeoutError, UnknownOutcomeError } from '@raft/core';
 
-export type SendLimits = CallOptions & { readonly timeoutMs: number };
+export type RequestLimits = CallOptions & { readonly timeoutMs: number };
 
 /** Lets consecutive requests share one timeout. The returned function yields the limits for the next one. */
-export function countDown(clock: Clock, { timeoutMs, signal }: SendLimits): () => SendLimits {
+export function countDown(clock: Clock, { timeoutMs, signal }: RequestLimits): () => RequestLimits {
   const deadline = clock.now() + timeoutMs;
   return () => ({ timeoutMs: Math.max(1, Math.ceil(deadline - clock.now())), signal });
 }

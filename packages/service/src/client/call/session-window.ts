@@ -34,15 +34,15 @@ export class SessionWindow {
     return maxSlots - (this.#lastSequence - this.firstInFlight + 1);
   }
 
-  take(size: number): Slot {
+  take(size: number): SessionSlot {
     assert(size <= this.freeSlots, 'a session stays within its window');
     const first = this.#lastSequence + 1;
     for (let taken = 0; taken < size; taken++) this.#states[++this.#lastSequence % maxSlots] = inFlight;
-    return new Slot(this, first, size);
+    return new SessionSlot(this, first, size);
   }
 
   /** Call this when the slot's commands have completed, with any outcome, and will not be retried. */
-  release({ sequence: first, size }: Slot, hasFailed: boolean): void {
+  release({ sequence: first, size }: SessionSlot, hasFailed: boolean): void {
     assert(first >= this.firstInFlight && this.#states[first % maxSlots] === inFlight, 'a slot is released once');
     const state = hasFailed && this.#fillsGaps ? failed : completed;
     for (let sequence = first; sequence < first + size; sequence++) this.#states[sequence % maxSlots] = state;
@@ -59,7 +59,7 @@ export class SessionWindow {
 }
 
 /** The consecutive sequence numbers of a call's commands, held from its first attempt until it completes. */
-export class Slot {
+export class SessionSlot {
   readonly session: SessionWindow;
   readonly sequence: number;
   readonly size: number;
@@ -86,12 +86,12 @@ export class Slot {
     return this.session.gapStart(this.sequence);
   }
 
-  follows(other: Slot | undefined): boolean {
+  follows(other: SessionSlot | undefined): boolean {
     return other?.session === this.session && other.sequence + other.size === this.gapStart;
   }
 
   /** Hands a part of the range to another call, which then releases it. */
-  slice(from: number, to: number): Slot {
-    return new Slot(this.session, this.sequence + from, to - from);
+  slice(from: number, to: number): SessionSlot {
+    return new SessionSlot(this.session, this.sequence + from, to - from);
   }
 }

@@ -6,16 +6,16 @@ const rememberMs = 60_000;
 const maxNames = 256;
 
 /** A run of a query that has completed its call. */
-export interface QueryRun {
+export interface SlowRun {
   readonly address: Address;
   readonly historyId: number;
   readonly tookMs: number;
 }
 
-interface Suspect {
+interface SuspectQuery {
   slowUntil: number;
   /** The latest slow run, until an attempt at its server fails. */
-  run: QueryRun | undefined;
+  run: SlowRun | undefined;
 }
 
 /**
@@ -27,13 +27,13 @@ interface Suspect {
  * server, and returns to the server that ran it last, which by then has lost any leadership that it had.
  */
 export class SlowQueries {
-  readonly #suspects = new Map<string, Suspect>();
+  readonly #suspects = new Map<string, SuspectQuery>();
 
   has(name: string): boolean {
     return this.#suspects.has(name);
   }
 
-  lastRun(name: string, historyId: number): QueryRun | undefined {
+  lastRun(name: string, historyId: number): SlowRun | undefined {
     const run = this.#suspects.get(name)?.run;
     return run?.historyId === historyId ? run : undefined;
   }
@@ -42,7 +42,7 @@ export class SlowQueries {
     if (!this.has(name)) this.#set(name, { slowUntil: -Infinity, run: undefined });
   }
 
-  ranSlowly(name: string, run: QueryRun, now: number): void {
+  ranSlowly(name: string, run: SlowRun, now: number): void {
     this.#set(name, { slowUntil: now + rememberMs, run });
   }
 
@@ -55,7 +55,7 @@ export class SlowQueries {
     if (suspect?.run?.address === address) suspect.run = undefined;
   }
 
-  #set(name: string, suspect: Suspect): void {
+  #set(name: string, suspect: SuspectQuery): void {
     this.#suspects.delete(name);
     this.#suspects.set(name, suspect);
     if (this.#suspects.size > maxNames) this.#suspects.delete(this.#suspects.keys().next().value!);

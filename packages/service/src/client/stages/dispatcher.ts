@@ -2,15 +2,15 @@ import type { CallOptions, LogIndex } from '@raft/core';
 import { checkTimeout } from '@raft/core/internal';
 import type { ClusterResponse } from '../../wire/response.js';
 import type { Command } from '../call/batch.js';
-import { Discovery } from '../servers/membership-refresh.js';
+import { MembershipRefresh } from '../servers/membership-refresh.js';
 import { KnownHistory } from '../call/known-history.js';
-import { Lifetime } from '../call/lifetime.js';
+import { ClientLifetime } from '../call/lifetime.js';
 import { MissingCluster } from './missing-cluster.js';
 import { type ClientOptions, resolveClientOptions, type ResolvedClientOptions } from '../call/options.js';
 import { type Answer, type AnswerOf, type PreparedRequest, type Protocol, statusRequest } from '../call/request.js';
 import { Servers } from '../servers/servers.js';
 import { SessionKeeper } from './session-keeper.js';
-import { BatchingStage, type Origin } from './batching.js';
+import { BatchingStage, type CallOrigin } from './batching.js';
 import { ConnectionStage } from './connection.js';
 import { HistoryStage } from './history.js';
 import { RetryStage } from './retry.js';
@@ -22,9 +22,9 @@ export class Dispatcher<Own extends Answer> {
   readonly servers: Servers;
   readonly options: ResolvedClientOptions;
   readonly missingCluster: MissingCluster;
-  readonly #lifetime: Lifetime;
+  readonly #lifetime: ClientLifetime;
   readonly #keeper: SessionKeeper;
-  readonly #discovery: Discovery;
+  readonly #refresh: MembershipRefresh;
   readonly #batching: BatchingStage;
   readonly #historyStage: HistoryStage;
   readonly #connection: ConnectionStage;
@@ -33,13 +33,13 @@ export class Dispatcher<Own extends Answer> {
   constructor(given: ClientOptions, protocol: Protocol<Own>) {
     const options = (this.options = resolveClientOptions(given));
     const servers = (this.servers = new Servers(given.peers, given.connector, given.token));
-    const lifetime = (this.#lifetime = new Lifetime(options.clock));
+    const lifetime = (this.#lifetime = new ClientLifetime(options.clock));
     const missing = new MissingCluster(options.clock, () => (servers.count + 2) * options.backoffMs.max);
     const fillsGaps = protocol.filler !== undefined;
     const keeper = new SessionKeeper({ ...options, fillsGaps }, (request, limits) =>
       batching.call(request, limits, 'own'),
     );
-    const discovery = new Discovery(servers, options, (to, limits) => this.callServer(to, statusRequest, limits));
+    const refresh = new MembershipRefresh(servers, options, (to, limits) => this.callServer(to, statusRequest, limits));
 
     const batching: BatchingStage = new BatchingStage(options, (call) => {
       if (call.size > 1) connection.expectsBatches = true;
@@ -76,13 +76,13 @@ export class Dispatcher<Own extends Answer> {
       missing,
     );
     const connection = new ConnectionStage(
-      { servers, discovery, protocol, lifetime, logger: options.logger, timeoutMs: options.timeoutMs },
+      { servers, refresh, protocol, lifetime, logger: options.logger, timeoutMs: options.timeoutMs },
       (sent, outcome) => retry.receive(sent, outcome),
     );
 
     this.missingCluster = missing;
     this.#keeper = keeper;
-    this.#discovery = discovery;
+    this.#refresh = refresh;
     this.#batching = batching;
     this.#historyStage = history;
     this.#connection = connection;
@@ -92,7 +92,7 @@ export class Dispatcher<Own extends Answer> {
   call<Type extends Own['type'] | ClusterResponse['type']>(
     request: PreparedRequest<Type>,
     options: CallOptions,
-    origin: Origin = 'user',
+    origin: CallOrigin = 'user',
   ): Promise<AnswerOf<Own, Type>> {
     return this.#batching.call(request, options, origin) as Promise<AnswerOf<Own, Type>>;
   }
@@ -143,7 +143,7 @@ export class Dispatcher<Own extends Answer> {
 
   close(): void {
     this.#keeper.close();
-    this.#discovery.close();
+    this.#refresh.close();
     this.#lifetime.close();
     this.servers.close();
   }

@@ -1,6 +1,6 @@
 import { type Clock, NotLeaderError } from '@raft/core';
 import { isError, type PreparedRequest } from '../call/request.js';
-import type { Outcome } from './stage.js';
+import type { StageOutcome } from './stage.js';
 
 /**
  * Remembers why a server has no cluster, for every timeout of one client. A call's own last error often does not tell:
@@ -18,7 +18,7 @@ export class MissingCluster {
   }
 
   /** Takes note of the outcome of an attempt. */
-  observe(request: PreparedRequest, outcome: Outcome): void {
+  observe(request: PreparedRequest, outcome: StageOutcome): void {
     if (!isError(outcome)) {
       if (request.kind !== 'read' || request.needsLeader === true) this.#latest = undefined;
     } else if (outcome.error instanceof NotLeaderError) {

@@ -13,31 +13,31 @@ export interface Stage {
   /** Takes a call from the previous stage. */
   send(call: ClientCall): void;
   /** Takes the outcome of a call from the next stage. */
-  receive(call: ClientCall, outcome: Outcome): void;
+  receive(call: ClientCall, outcome: StageOutcome): void;
 }
 
 /** A stage's neighbors. */
-export interface Links {
+export interface StageLinks {
   /** The next stage's `send`. */
   readonly send: Stage['send'];
   /** The previous stage's `receive`. */
   readonly respond: Stage['receive'];
 }
 
-/** A result, an `ErrorResponse` that some stage may still recover from, or a {@link Failure}. */
-export type Outcome = Answer;
+/** A result, an `ErrorResponse` that some stage may still recover from, or a {@link CallFailure}. */
+export type StageOutcome = Answer;
 
 /** Ends a call. Every stage passes it on. */
-export interface Failure {
+export interface CallFailure {
   readonly type: 'failure';
   /** What the caller gets. */
   readonly error: unknown;
 }
 
-export function failure(error: unknown): Failure {
+export function failure(error: unknown): CallFailure {
   return { type: 'failure', error };
 }
 
-export function isFailure(outcome: Outcome): outcome is Failure {
+export function isFailure(outcome: StageOutcome): outcome is CallFailure {
   return outcome.type === 'failure';
 }

@@ -1,7 +1,7 @@
 import type { Logger, RaftError, SubscribeOptions } from '@raft/core';
 import { bindContext, deepEqual, logFailure } from '@raft/core/internal';
 
-export type Listener = (value: unknown, previous: unknown) => unknown;
+export type ResultListener = (value: unknown, previous: unknown) => unknown;
 
 type ErrorListener = SubscribeOptions<RaftError>['onError'];
 
@@ -19,7 +19,7 @@ type Update = SharedResult | { readonly error: RaftError; readonly key: string }
  * delays nobody else.
  */
 export class Subscriber {
-  readonly #listener: Listener;
+  readonly #listener: ResultListener;
   readonly #onError: ErrorListener;
   readonly #logger: Logger;
   readonly #isActive: () => boolean;
@@ -28,7 +28,7 @@ export class Subscriber {
   #delivered: SharedResult | undefined;
   #isBusy = false;
 
-  constructor(listener: Listener, onError: ErrorListener, logger: Logger, isActive: () => boolean) {
+  constructor(listener: ResultListener, onError: ErrorListener, logger: Logger, isActive: () => boolean) {
     this.#listener = bindContext(listener);
     this.#onError = onError;
     this.#logger = logger;

@@ -5,13 +5,13 @@ import type { Dispatcher } from '../stages/dispatcher.js';
 import { callNameOf, type StateMachineAnswer } from '../call/state-machine-protocol.js';
 import { type FeedHost, QueryFeed } from './query-feed.js';
 import { StartQueue } from './start-queue.js';
-import { type Listener, Subscriber } from './subscriber.js';
+import { type ResultListener, Subscriber } from './subscriber.js';
 
 /** An outage affects every query, so each kind of warning is logged at most this often, in milliseconds. */
 const warningIntervalMs = 60_000;
 
 /** A client's subscriptions. Those with the same encoded query share a feed. */
-export class Subscriptions implements FeedHost {
+export class ClientSubscriptions implements FeedHost {
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
   readonly formats: Record<'query' | 'answer', ValueFormat>;
   readonly starts: StartQueue = new StartQueue();
@@ -23,7 +23,7 @@ export class Subscriptions implements FeedHost {
     this.formats = formats;
   }
 
-  add(query: unknown, listener: Listener, options: SubscribeOptions<RaftError> | undefined): () => void {
+  add(query: unknown, listener: ResultListener, options: SubscribeOptions<RaftError> | undefined): () => void {
     const { dispatcher } = this;
     checkType('listener', listener, 'function');
     const { logger } = dispatcher.options;
