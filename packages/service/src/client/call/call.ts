@@ -5,11 +5,10 @@ import type { Answer, PreparedRequest } from './request.js';
 import { unknownOutcome } from './retry-policy.js';
 import type { SessionSlot } from './session-window.js';
 
-/** What the batching stage decides when it starts a call. */
+/** What the batching stage decides when it starts a call. See "Deadlines" in `../README.md`. */
 export interface CallLimits {
   readonly timeoutMs: number;
   readonly deadline: number;
-  /** Milliseconds that the call may run past the deadline while transferring a large request or response. */
   readonly overtimeMs: number;
   readonly signal: AbortSignal | undefined;
   /** Whether the call counts toward `maxInFlight`. */
@@ -32,7 +31,7 @@ export class SessionStageState {
   /** When the commands left this stage, and the bytes that were in flight then. */
   sentAt = 0;
   bytesAhead = 0;
-  /** The overtime that was added to the deadline while the call waited behind a large transfer. */
+  /** See "Deadlines" in `../README.md`. */
   extensionMs = 0;
   /** Set while the call waits in this stage. */
   timer: Timer | undefined;
@@ -94,15 +93,13 @@ export interface LateAnswer {
   readonly sentIn: History | undefined;
 }
 
-/** One attempt at a call. The retry stage sets its limits. */
+/** One attempt at a call. The retry stage sets its limits: see "Deadlines" in `../README.md`. */
 export interface CallAttempt {
   readonly call: ClientCall;
   /** Set if a certain server holds the result. The client may have switched servers since that one responded. */
   readonly address?: string | undefined;
-  /** How long to wait for a response, and the time that the call has left. */
   readonly timeoutMs: number;
   readonly leftMs: number;
-  /** The time that the server is given, including the margin for its response (see `calleeTimeoutMs`). */
   readonly serverTimeoutMs: number;
   /** Receives a response that arrives after the attempt has timed out, or after the client has left its server. */
   readonly onLateAnswer: ((answer: Answer) => void) | undefined;

@@ -2,7 +2,8 @@ const none: readonly never[] = [];
 
 /**
  * Finds the commands that still wait at a server which the client has left. That server may be cut off from its cluster,
- * and hold them until they time out, while all later commands of the session wait for them.
+ * and hold them until they time out, while all later commands of the session wait for them. See "Leaving a server" in
+ * `../README.md`.
  */
 export class StrandedCommands<Sent extends { readonly address: string }> {
   #address = '';

@@ -16,7 +16,7 @@ import { HistoryStage } from './history.js';
 import { RetryStage } from './retry.js';
 import { SessionStage } from './session.js';
 
-/** Connects the stages of a client (see `stages/stage.ts`), and is the entry point for the typed clients above them. */
+/** Connects the stages of a client (see `../README.md`), and is the entry point for the typed clients above them. */
 export class Dispatcher<Own extends Answer> {
   readonly history: KnownHistory = new KnownHistory();
   readonly servers: Servers;
