@@ -215,6 +215,15 @@ describe('layering', () => {
     expect(problems).toEqual([expect.stringContaining('import cycle packages/kv/src/a.ts → packages/kv/src/b.ts → ')]);
   });
 
+  it.for(['member/src/autopilot', 'service/src/client'])('rejects a folder of %s that imports its parent', (parent) => {
+    const files = { [`packages/${parent}/a/a.ts`]: `import '../b.js';`, [`packages/${parent}/b.ts`]: '' };
+    const folder = `packages/${parent.split('/')[0]}`;
+    const packages = new Map([[folder, manifest('@raft/a', [])]]);
+    expect(checkLayering({ packages, files: new Map(Object.entries(files)) })).toEqual([
+      `packages/${parent}/a/a.ts: may not import packages/${parent}/b.ts`,
+    ]);
+  });
+
   it("rejects cycles between the node's folders, even if no file is in a cycle", () => {
     const problems = checkLayering(
       workspace({
