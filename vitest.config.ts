@@ -20,12 +20,12 @@ const background = [
   'packages/storage-{file,level}/test/{faults,change-faults,random-corruption}.long.test.ts',
   'packages/testkit/test/{checker,simulator}/*.{slow,long}.test.ts',
   'tests/{explore,fuzz}/*.{slow,long}.test.ts',
-  'tests/process/simulators.slow.test.ts',
+  'tests/process/tools/simulators.slow.test.ts',
 ];
 // Each of these keeps two cores busy with processes that must meet the default timeouts.
 const alone = [
   'packages/embedded/test/shared/pm2.long.test.ts',
-  'tests/process/deploys.long.test.ts',
+  'tests/process/failures/deploys.long.test.ts',
   'tests/process/full-disk/*.long.test.ts',
 ];
 // This one runs the build, which other tests must not see half written.

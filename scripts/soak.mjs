@@ -1,4 +1,4 @@
-// Runs an extended version of a test in tests/process and prints its measurements. Each test fails if an acknowledged
+// Runs an extended version of a test in tests/process/failures and prints its measurements. Each test fails if an acknowledged
 // write is lost.
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
@@ -120,7 +120,7 @@ function runSoakTest(options) {
  * @param {object} options
  */
 function runTest(test, variable, options) {
-  const command = ['run', '--reporter=default', `tests/process/${test}.long.test.ts`];
+  const command = ['run', '--reporter=default', `tests/process/failures/${test}.long.test.ts`];
   const env = { ...process.env, [variable]: JSON.stringify(options) };
   return spawnSync('vitest', command, { stdio: 'inherit', env }).status ?? 1;
 }

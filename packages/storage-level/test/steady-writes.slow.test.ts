@@ -14,7 +14,7 @@ import { layoutOf, keysOf } from '../src/leveldb/table.js';
 import { LogState } from '../src/log/log-state.js';
 import { entries, identity, snapshotMeta, takeSnapshot } from './support/model.js';
 
-// tests/process/soak.long.test.ts measures the disk usage that depends on these properties.
+// tests/process/failures/soak.long.test.ts measures the disk usage that depends on these properties.
 
 /** Returns the last key of each table, from the oldest table to the newest. */
 function lastKeys(database: string): Buffer[] {

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { hasPostgres } from '../../../bench/harness/postgres.mjs';
+import { runBenchmark } from '../support/bench.js';
+
+const short = '--rounds 1 --seconds 0.3 --warm-up-calls 100 --accounts 2500 --callers 1,60'.split(' ');
+const options = { timeout: 600_000 };
+
+test('the transfers benchmark keeps the total balance', options, async () => {
+  expect(await runBenchmark('transfers', short)).toMatchObject([1, 60].map((callers) => ({ system: 'this', callers })));
+});
+
+test('the transfers benchmark runs replicated PostgreSQL', options, async ({ skip }) => {
+  skip(!hasPostgres(), "Debian's package postgresql is not installed");
+  const results = await runBenchmark('transfers', [...short, '--postgres']);
+  expect(results.at(-1)).toMatchObject({ system: 'PostgreSQL', callers: 60 });
+});
+
+test('a rolling deploy adds a field without an election or a failed write', options, async () => {
+  const [summary] = await runBenchmark('versions', ['--scenarios', 'add-field', '--rows', '5000', '--rate', '60']);
+  expect(summary).toMatchObject({ rows: 5000, elections: 0, 'failed writes': 0 });
+});

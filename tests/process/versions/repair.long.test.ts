@@ -1,0 +1,66 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryDirectory } from '../../support/cleanup.js';
+import { freeBasePort } from '../../support/ports.js';
+import { ServerCluster } from '../support/cluster.js';
+import { repairUnderWrites, startFeeCluster } from '../support/fee-cluster.js';
+import type { FeeMode } from '../support/fee-cluster.js';
+import { run } from '../support/programs.js';
+import { waitForCheck } from '../support/repair.js';
+
+const timeout = 180_000;
+/** The first automatic check is due at most 15 seconds after the first write. */
+const afterFirstCheckMs = 17_000;
+
+const client = (peers: readonly string[], ...args: string[]) =>
+  run('client', [...args, '--peers', peers.join(), '--transport', 'tcp', '--output', 'json']);
+
+async function expectNoCheck(peers: readonly string[]): Promise<void> {
+  await sleep(afterFirstCheckMs);
+  const { code, stdout } = await client(peers, 'status');
+  expect([code, stdout]).toEqual([0, expect.not.stringContaining('lastCheck')]);
+}
+
+describe.each<[string, Omit<FeeMode, 'machine'>]>([
+  ['plain', {}],
+  ['thread', { thread: true }],
+  ['shared', { shared: true }],
+  ['shared, thread', { shared: true, thread: true }],
+  ['discover', { discover: true }],
+  ['discover, in memory', { discover: true, ephemeral: true, inMemory: true }],
+  ['discover, scratch directory', { discover: true, ephemeral: true }],
+])('joinCluster (%s)', { timeout }, (_, mode) => {
+  test.concurrent.for(['defineStateMachine', 'defineObjects'] as const)(
+    'detects and repairs a difference in %s under writes',
+    (machine, context) => repairUnderWrites({ ...mode, machine }, context),
+  );
+
+  test.concurrent('checks the store by default', async (context) => {
+    const { addresses } = await startFeeCluster({ ...mode, machine: 'store' }, context);
+    await waitForCheck(addresses, []);
+  });
+
+  test.concurrent('does not check with autoCheck: false', async (context) => {
+    const { addresses } = await startFeeCluster({ ...mode, machine: 'store', autoCheck: false }, context);
+    await expectNoCheck(addresses);
+  });
+});
+
+test.for([true, false])(
+  'raft-server checks unless --auto-check=false (default: %s)',
+  { timeout },
+  async (isDefault) => {
+    const basePort = await freeBasePort();
+    const cluster = new ServerCluster({
+      transport: 'tcp',
+      storage: 'inmemory',
+      directory: temporaryDirectory(),
+      basePort,
+    });
+    onTestFinished(() => cluster.killAll());
+    for (const id of cluster.ids) cluster.start(id, undefined, isDefault ? [] : ['--auto-check=false']);
+    await cluster.leader();
+    expect(await client(cluster.addresses, 'set', 'key', 'value')).toMatchObject({ code: 0 });
+    await (isDefault ? waitForCheck(cluster.addresses, []) : expectNoCheck(cluster.addresses));
+  },
+);
