@@ -1,24 +1,26 @@
 // The state machine. The servers run it, and clients import it for its types and its codec.
-import { defineStateMachine, structuredCodec } from '@raft/core';
+import { defineTables, table } from '@raft/core';
 
-export const bank = defineStateMachine({
-  initial: new Map<string, number>(),
-  codec: structuredCodec(),
+export const bank = defineTables({
+  version: 1,
+  // An application should set this to true. Here, a member that differs keeps running so that you can repair it.
+  stopIfResultsDiffer: false,
+  tables: { accounts: table<{ balance: number }>() },
   commands: {
-    deposit(balances, account: string, amount: number) {
+    deposit(db, name: string, amount: number) {
       if (!(amount > 0)) throw new Error(`invalid amount ${amount}: must be positive`);
-      const balance = (balances.get(account) ?? 0) + amount;
-      balances.set(account, balance);
-      return balance;
+      const account = db.accounts.get(name) ?? db.accounts.set(name, { balance: 0 });
+      return (account.balance += amount);
     },
     // A deliberate bug for `raft-client check` to find: the result depends on the environment of each replica.
     // The rate should be an argument of the command.
-    payInterest(balances, account: string) {
+    payInterest(db, name: string) {
       const percent = Number(process.env['INTEREST_PERCENT'] ?? 1);
-      balances.set(account, Math.round((balances.get(account) ?? 0) * (1 + percent / 100)));
+      const account = db.accounts.get(name);
+      if (account) account.balance = Math.round(account.balance * (1 + percent / 100));
     },
   },
   queries: {
-    balance: (balances, account: string) => balances.get(account) ?? 0,
+    balance: (db, name: string) => db.accounts.get(name)?.balance ?? 0,
   },
 });
