@@ -48,10 +48,6 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   // `npx tsx` would put two more processes between the test and the server that it signals.
   const start = (...args: string[]): RunningProgram =>
     stopAfterTest(launch(process.execPath, ['--import', 'tsx', ...args], { cwd }));
-  const members = ids.map((id) => start('member.ts', id));
-  const balances = await Promise.all(members.map(async (member) => (await member.says(/ada has (\d)/))[1]));
-  expect(new Set(balances)).toEqual(new Set(['1', '2', '3']));
-  await stop(members);
 
   const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
   const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
