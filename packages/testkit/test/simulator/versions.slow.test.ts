@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isLong } from '../../../../tests/support/tier.js';
-import { simulateDeployment } from '../../src/simulator/deployment/simulation.js';
-import type { Scenario } from '../../src/simulator/deployment/world.js';
+import { simulateDeployment } from '../../../../tests/simulate/deployment/simulation.js';
+import type { Scenario } from '../../../../tests/simulate/deployment/world.js';
 import { simulateEdits, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
 
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {

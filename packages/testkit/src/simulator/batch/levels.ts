@@ -1,9 +1,9 @@
 import { CoreCoverage } from '../core/coverage.js';
 import { drawProfile as drawCoreProfile } from '../core/profile.js';
 import { simulateCore } from '../core/simulation.js';
-import { drawDeployment } from '../deployment/draw.js';
-import type { Choices } from '../deployment/draw.js';
-import { deploymentCoverage, simulateDeployment } from '../deployment/simulation.js';
+import { drawDeployment } from '../../../../../tests/simulate/deployment/draw.js';
+import type { Choices } from '../../../../../tests/simulate/deployment/draw.js';
+import { deploymentCoverage, simulateDeployment } from '../../../../../tests/simulate/deployment/simulation.js';
 import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';

@@ -1,0 +1,83 @@
+import { parseArgs } from 'node:util';
+import { runBatch } from '../../packages/testkit/src/simulator/batch/batch.js';
+import type { Run } from '../../packages/testkit/src/simulator/batch/levels.js';
+import { checkInteger, MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js';
+
+const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-edits|node-versions|membership-versions]
+              [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
+              [--log] [--brief] [--seed-timeout MS] [--checkpoints]
+Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
+or with --level core of bare Raft cores. With --level membership, applications run on a platform; directory,
+scratch and memory also select their storage. With --level recovery, they must serve a steady load again soon after
+each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
+--log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().
+The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
+node-tables deploys the releases of a definition with tables. node-edits deploys and rolls back an edited command.`;
+
+function parse() {
+  return parseArgs({
+    // pnpm also passes the "--" that separates its own flags.
+    args: process.argv.slice(2).filter((argument) => argument !== '--'),
+    options: {
+      level: { type: 'string' },
+      seeds: { type: 'string', default: '1000' },
+      from: { type: 'string', default: '1' },
+      nodes: { type: 'string' },
+      workers: { type: 'string' },
+      faults: { type: 'string' },
+      'demand-coverage': { type: 'boolean', default: false },
+      checkpoints: { type: 'boolean', default: false },
+      hashes: { type: 'boolean', default: false },
+      log: { type: 'boolean', default: false },
+      brief: { type: 'boolean', default: false },
+      'seed-timeout': { type: 'string', default: '300000' },
+      help: { type: 'boolean', default: false },
+    },
+  }).values;
+}
+
+function whole(name: string, text: string, min: number, max: number): number {
+  const value = text === '' ? Number.NaN : Number(text);
+  checkInteger(`--${name}`, Number.isNaN(value) ? text : value, min, max);
+  return value;
+}
+
+async function main(): Promise<number> {
+  try {
+    const values = parse();
+    if (values.help) {
+      console.log(usage);
+      return 0;
+    }
+    const { nodes, workers, faults } = values;
+    const batch = {
+      level: (values.level ?? 'node') as Run['level'],
+      seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
+      from: whole('from', values.from, 0, MAX_SEED),
+      nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
+      workers: workers === undefined ? undefined : whole('workers', workers, 1, 64),
+      onlyFaults:
+        faults === undefined
+          ? undefined
+          : faults === 'none'
+            ? []
+            : faults.split(',').map((number) => whole('faults', number, 0, MAX_SEED)),
+      demandCoverage: values['demand-coverage'],
+      checkpoints: values.checkpoints,
+      hashes: values.hashes,
+      printLog: values.log,
+      brief: values.brief,
+      seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
+      command: 'pnpm simulate',
+    };
+    const isAboutOneLevel =
+      values.level !== undefined || faults !== undefined || values.hashes || values.log || values.checkpoints;
+    const code = await runBatch(batch, console.log);
+    return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, console.log);
+  } catch (error) {
+    console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
+    return 2;
+  }
+}
+
+process.exitCode = await main();

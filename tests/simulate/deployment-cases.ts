@@ -1,0 +1,18 @@
+import { families } from './deployment/draw.js';
+import type { Choices } from './deployment/draw.js';
+import { openings } from './deployment/scenarios/openings.js';
+import { simulateDeployment } from './deployment/simulation.js';
+
+export const scenarioNames: string[] = [openings, ...Object.values(families)].flatMap(Object.keys);
+
+/** Plays one named scenario, and resolves with the end of the log if it fails. The seed draws what `fixed` leaves open. */
+export async function failureOf(name: string, seed: number, fixed: Choices = {}): Promise<string | undefined> {
+  const family = (['incidents', 'outages', 'scratch'] as const).find((each) => name in families[each]) ?? 'scripts';
+  const plan =
+    name in openings ? { opening: name, scenarios: [] } : { opening: 'simultaneousStarts', scenarios: [name] };
+  const { failure, log } = await simulateDeployment(
+    { seed, log: true },
+    { family, ...plan, ...fixed, ...(family === 'scratch' && { storage: family }) },
+  );
+  return failure && [log[0], ...log.slice(-40)].join('\n');
+}

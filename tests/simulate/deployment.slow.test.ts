@@ -1,0 +1,61 @@
+import { describe, expect, test } from 'vitest';
+import { isLong, variants } from '../support/tier.js';
+import { outages } from './deployment/scenarios/outages.js';
+import { simulateDeployment } from './deployment/simulation.js';
+import { failureOf, scenarioNames } from './deployment-cases.js';
+
+const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
+
+/** The scenarios that the merge gate plays, at least one of each family. */
+const sample = [
+  'crashesWhileForming',
+  'separateClusters',
+  'restarts',
+  'rollingDeploys',
+  'partitions',
+  'fullRestarts',
+  'survivorsStop',
+  'leadersKilled',
+  'majoritiesRestart',
+];
+
+describe('a deployment keeps its guarantees', () => {
+  test.each(
+    variants([
+      ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
+      ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
+      ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
+      ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
+      ['majoritiesRefuse', { instances: 3, voters: 3, platform: 'exact', advertisesNames: true, storage: 'memory' }],
+      ['refusingAddresses', { instances: 3, storage: 'directory' }],
+    ]),
+  )('in %s with %j', async (name, fixed) => {
+    expect(await failureOf(name, 3, fixed)).toBeUndefined();
+  });
+
+  test.each(isLong ? scenarioNames : sample)('in %s', async (name) => {
+    const storage = withDirectories.has(name) ? 'directory' : 'memory';
+    const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
+    expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();
+  });
+});
+
+test('a permanent instance does not form a second cluster while the founders of the first are silent', async () => {
+  expect(await failureOf('competingFormations', 2, { instances: 3, voters: 3, storage: 'directory' })).toBeUndefined();
+});
+
+test('members with named commands run automatic checks, and stop with a snapshot', async () => {
+  const plan = { family: 'scripts', opening: 'simultaneousStarts', scenarios: ['rollingRestarts'] } as const;
+  const { failure, counts } = await simulateDeployment(
+    { seed: 1, nodes: 3 },
+    { ...plan, voters: 3, storage: 'directory', app: 'plain', hasNamedCommands: true },
+  );
+  expect(failure).toBeUndefined();
+  expect(counts['autoChecks']).toBeGreaterThan(0);
+  expect(counts['finalSnapshots']).toBeGreaterThan(0);
+});
+
+test('a seed repeats its run exactly', async () => {
+  const options = { seed: 1, nodes: 2, onlyFaults: [] };
+  expect((await simulateDeployment(options)).hash).toBe((await simulateDeployment(options)).hash);
+});
