@@ -532,21 +532,12 @@ importers:
       '@raft/kv':
         specifier: workspace:^
         version: link:../kv
-      '@raft/member':
-        specifier: workspace:^
-        version: link:../member
-      '@raft/net':
-        specifier: workspace:^
-        version: link:../net
       '@raft/proto':
         specifier: workspace:^
         version: link:../../proto
       '@raft/service':
         specifier: workspace:^
         version: link:../service
-      '@raft/storage-common':
-        specifier: workspace:^
-        version: link:../storage-common
       vitest:
         specifier: '>=3'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))

@@ -19,7 +19,7 @@ const measuresHeap = 'packages/transport-*/test/conformance.slow.test.ts';
 const background = [
   'packages/storage-{file,level}/test/{faults,change-faults,random-corruption}.long.test.ts',
   'packages/testkit/test/{checker,simulator}/*.{slow,long}.test.ts',
-  'tests/{explore,fuzz}/*.{slow,long}.test.ts',
+  'tests/{explore,fuzz,simulate}/*.{slow,long}.test.ts',
   'tests/process/tools/simulators.slow.test.ts',
 ];
 // Each of these keeps two cores busy with processes that must meet the default timeouts.

@@ -12,7 +12,7 @@ import { licenses } from './licenses.mjs';
  */
 const programs = {
   '@raft/embedded': { 'raft-member-thread': './src/thread/start-thread.ts' },
-  '@raft/testkit': { 'simulator/main': './src/simulator/main.ts', worker: './src/simulator/batch/worker.ts' },
+  '@raft/testkit': { worker: './src/simulator/batch/worker.ts' },
 };
 
 /**

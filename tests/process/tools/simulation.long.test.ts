@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { isExhaustive } from '../../support/tier.js';
 
-const program = fileURLToPath(new URL('../../../packages/testkit/dist/simulator/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../../scripts/simulate.mjs', import.meta.url));
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 function simulate(args: readonly string[], env: Record<string, string> = {}): { code: number | null; lines: string[] } {

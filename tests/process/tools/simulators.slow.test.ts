@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { seed } from '../../support/seed.js';
 import { isLong } from '../../support/tier.js';
 
-const program = fileURLToPath(new URL('../../../packages/testkit/dist/simulator/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../../scripts/simulate.mjs', import.meta.url));
 
-// In the gate, deployment.slow.test.ts and versions.slow.test.ts cover these levels.
+// In the gate, tests/simulate and the testkit's versions.slow.test.ts cover these levels.
 const longOnly = {
   membership: 20,
   recovery: 5,

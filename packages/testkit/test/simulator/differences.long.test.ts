@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { levels } from '../../../../tests/simulate/levels.js';
 import { Reload } from '../../../core/src/node/snapshots/transfer/reload.js';
 import { execute } from '../../src/simulator/batch/levels.js';
 import type { Run } from '../../src/simulator/batch/levels.js';
@@ -8,7 +9,7 @@ import { MarkedStore } from '../../src/simulator/node/cluster/marked-store.js';
 async function cover(run: Omit<Run, 'seed'>, situations: readonly string[]): Promise<void> {
   let missing = situations;
   for (let seed = 1; seed <= 200 && missing.length > 0; seed++) {
-    const { failure, counts } = await execute({ seed, nodes: 3, ...run });
+    const { failure, counts } = await execute(levels, { seed, nodes: 3, ...run });
     if (failure !== undefined) throw new Error(`seed ${seed} failed: ${failure.message}`, { cause: failure });
     missing = missing.filter((name) => !counts[name]);
   }

@@ -6,11 +6,11 @@ import type { SimulationOptions } from '../node/options.js';
 import { checkOptions, checkInteger, MAX_SEED } from '../shared/options.js';
 import type { RunResult } from '../shared/options.js';
 import { messageOf } from '../shared/violation.js';
-import { execute, levels } from './levels.js';
-import type { Run } from './levels.js';
+import { execute, packageLevels } from './levels.js';
+import type { Levels, Run } from './levels.js';
 import { failureReport, replay, summary } from './report.js';
 import type { Totals } from './report.js';
-import type { Task } from './worker.js';
+import type { Task } from './tasks.js';
 
 export interface BatchOptions {
   readonly from: number;
@@ -51,8 +51,13 @@ export interface BatchOptions {
   readonly command?: string | undefined;
 }
 
-/** The other levels run no code of the caller's, so only `pnpm simulate` offers them. */
-type Batch = Omit<BatchOptions, 'level'> & { readonly level?: Run['level'] | undefined };
+interface Batch extends Omit<BatchOptions, 'level'> {
+  /** Only `pnpm simulate` offers levels other than `node` and `core`, because they run no code of the caller's. */
+  readonly level?: string | undefined;
+  readonly levels: Levels;
+  /** Starts a thread that calls `serveTasks` with the same levels. */
+  readonly startWorker: () => Worker;
+}
 
 /** A run that ended without a result, by a timeout or a crash of its thread. */
 interface Unfinished {
@@ -65,11 +70,12 @@ interface Unfinished {
  * RangeError for invalid options.
  */
 export function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
-  return runBatch(options, print);
+  const startWorker = (): Worker => new Worker(new URL('worker.js', import.meta.url));
+  return runBatch({ ...options, levels: packageLevels, startWorker }, print);
 }
 
 export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
-  const { level = 'node', stateMachine, storage } = options;
+  const { level = 'node', levels, stateMachine, storage } = options;
   if (!Object.hasOwn(levels, level))
     throw new RangeError(`invalid level "${level}": must be one of ${Object.keys(levels).join(', ')}`);
   if (level !== 'node' && (stateMachine ?? storage) !== undefined)
@@ -85,10 +91,10 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
       throw new RangeError(
         'selecting faults requires a single seed (seeds must be 1), because each seed generates different faults',
       );
-    checkOptions(optionsOf(options, options.from), levels[level].drawProfile);
+    checkOptions(optionsOf(options, options.from), levels[level]!.drawProfile);
   }
   const start = performance.now();
-  const coverage = levels[level].coverage({
+  const coverage = levels[level]!.coverage({
     isKvStore: stateMachine === undefined,
     isOnDisk: options.checkpoints === true,
   });
@@ -126,13 +132,13 @@ async function report(options: Batch, failed: RunResult | Unfinished, print: (li
     const path = join(logFolder, `simulation-${run.seed}.log`);
     // The run takes longer when it logs every event.
     const seedTimeoutMs = Math.max(5000, 2 * timeoutOf(options));
-    await inThread({ seedTimeoutMs }, (ask) => ask({ record: run, path })).catch(() => 'as before');
+    await inThread({ ...options, seedTimeoutMs }, (ask) => ask({ record: run, path })).catch(() => 'as before');
     print(`partial event log: ${path}`);
     return;
   }
   print('shrinking the list of faults …');
   const lines = isInThisThread(options)
-    ? await failureReport(run, failed, logFolder, command)
+    ? await failureReport(options.levels, run, failed, logFolder, command)
     : await inThread(options, (ask) => ask({ report: failed, run, logFolder, command })).catch((error: Error) => [
         `shrinking failed: ${error.message}`,
       ]);
@@ -168,7 +174,7 @@ async function runAll(
         (ask({ run }) as Promise<RunResult>).catch(({ message }: Error) => ({ unfinished: run, why: message })),
       ),
     );
-  if (isInThisThread(options)) await lane(execute);
+  if (isInThisThread(options)) await lane((run) => execute(options.levels, run));
   else await Promise.all(Array.from({ length: workers }, inItsThread));
   return failed;
 }
@@ -180,11 +186,8 @@ const isInThisThread = ({ workers, stateMachine, storage }: Batch): boolean =>
 const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<Batch, 'seedTimeoutMs'>): number => seedTimeoutMs;
 
 /** Starts a thread for the duration of `use`. `ask` runs one task at a time in it, and rejects after the timeout. */
-async function inThread<T>(
-  options: Pick<Batch, 'seedTimeoutMs'>,
-  use: (ask: (task: Task) => Promise<unknown>) => Promise<T>,
-): Promise<T> {
-  const worker = new Worker(new URL('worker.js', import.meta.url));
+async function inThread<T>(options: Batch, use: (ask: (task: Task) => Promise<unknown>) => Promise<T>): Promise<T> {
+  const worker = options.startWorker();
   let [settle, fail]: [(answer: unknown) => void, (error: Error) => void] = [() => {}, () => {}];
   const answered = (): Promise<unknown> => new Promise((resolve, reject) => ([settle, fail] = [resolve, reject]));
   worker.on('message', (answer) => settle(answer));

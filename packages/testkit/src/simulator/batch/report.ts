@@ -4,7 +4,7 @@ import { writeHistory } from '../../checker/history.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { RunResult } from '../shared/options.js';
 import { execute } from './levels.js';
-import type { Run } from './levels.js';
+import type { Levels, Run } from './levels.js';
 import { shrink } from './shrink.js';
 
 /** Number of log lines to print. The file contains all of them. */
@@ -28,13 +28,14 @@ export interface Totals {
 
 /** Shrinks a failure and reports its last events, the files with the whole log and history, and how to reproduce it. */
 export async function failureReport(
+  levels: Levels,
   options: Run,
   failed: RunResult,
   folder: string,
   command: string | undefined,
 ): Promise<string[]> {
-  const { faults, result } = await shrink(options, failed);
-  const { log, history } = await execute({ ...options, onlyFaults: faults, log: true });
+  const { faults, result } = await shrink(levels, options, failed);
+  const { log, history } = await execute(levels, { ...options, onlyFaults: faults, log: true });
   mkdirSync(folder, { recursive: true });
   const write = (name: string, text: string): string => {
     const path = join(folder, `simulation-${options.seed}${name}`);

@@ -1,6 +1,6 @@
 import type { RunResult } from '../shared/options.js';
 import { execute } from './levels.js';
-import type { Run } from './levels.js';
+import type { Levels, Run } from './levels.js';
 
 /** Maximum number of runs for shrinking one failure. */
 const MAX_RUNS = 100;
@@ -10,6 +10,7 @@ const MAX_RUNS = 100;
  * the same bug may show elsewhere with fewer faults. Returns the failing run with the fewest faults.
  */
 export async function shrink(
+  levels: Levels,
   options: Run,
   first: RunResult,
 ): Promise<{ readonly faults: readonly number[]; readonly result: RunResult }> {
@@ -18,7 +19,7 @@ export async function shrink(
   let runs = 0;
   const fails = async (onlyFaults: readonly number[]): Promise<boolean> => {
     runs++;
-    const run = await execute({ ...options, log: false, onlyFaults });
+    const run = await execute(levels, { ...options, log: false, onlyFaults });
     if (run.failure === undefined) return false;
     [faults, result] = [onlyFaults, run];
     return true;

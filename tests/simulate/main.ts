@@ -1,7 +1,9 @@
 import { parseArgs } from 'node:util';
+import { isMainThread, Worker } from 'node:worker_threads';
 import { runBatch } from '../../packages/testkit/src/simulator/batch/batch.js';
-import type { Run } from '../../packages/testkit/src/simulator/batch/levels.js';
+import { serveTasks } from '../../packages/testkit/src/simulator/batch/tasks.js';
 import { checkInteger, MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js';
+import { levels } from './levels.js';
 
 const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-edits|node-versions|membership-versions]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
@@ -51,7 +53,9 @@ async function main(): Promise<number> {
     }
     const { nodes, workers, faults } = values;
     const batch = {
-      level: (values.level ?? 'node') as Run['level'],
+      level: values.level ?? 'node',
+      levels,
+      startWorker: () => new Worker(new URL(import.meta.url)),
       seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
       from: whole('from', values.from, 0, MAX_SEED),
       nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
@@ -80,4 +84,5 @@ async function main(): Promise<number> {
   }
 }
 
-process.exitCode = await main();
+if (isMainThread) process.exitCode = await main();
+else serveTasks(levels);
