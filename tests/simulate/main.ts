@@ -54,8 +54,6 @@ async function main(): Promise<number> {
     const { nodes, workers, faults } = values;
     const batch = {
       level: values.level ?? 'node',
-      levels,
-      startWorker: () => new Worker(new URL(import.meta.url)),
       seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
       from: whole('from', values.from, 0, MAX_SEED),
       nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
@@ -76,8 +74,9 @@ async function main(): Promise<number> {
     };
     const isAboutOneLevel =
       values.level !== undefined || faults !== undefined || values.hashes || values.log || values.checkpoints;
-    const code = await runBatch(batch, console.log);
-    return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, console.log);
+    const engine = { levels, startWorker: () => new Worker(new URL(import.meta.url)) };
+    const code = await runBatch(batch, engine, console.log);
+    return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, engine, console.log);
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
     return 2;

@@ -52,6 +52,7 @@ describe('a simulated cluster', () => {
     const { log } = simulateCore({ seed: 7, log: true });
     expect(lines.slice(0, log.length)).toEqual(log);
     expect(lines.at(-1)).toMatch(/^1 seeds passed in /);
+    expect(await simulateMany(Object.create(batch) as typeof batch, () => {})).toBe(0);
     await expect(simulateMany({ ...batch, stateMachine: bank }, () => {})).rejects.toThrow(
       'stateMachine and storage options are not supported',
     );

@@ -54,6 +54,10 @@ export interface BatchOptions {
 interface Batch extends Omit<BatchOptions, 'level'> {
   /** Only `pnpm simulate` offers levels other than `node` and `core`, because they run no code of the caller's. */
   readonly level?: string | undefined;
+}
+
+/** The levels that a batch can choose from. */
+interface Engine {
   readonly levels: Levels;
   /** Starts a thread that calls `serveTasks` with the same levels. */
   readonly startWorker: () => Worker;
@@ -71,11 +75,12 @@ interface Unfinished {
  */
 export function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
   const startWorker = (): Worker => new Worker(new URL('worker.js', import.meta.url));
-  return runBatch({ ...options, levels: packageLevels, startWorker }, print);
+  return runBatch(options, { levels: packageLevels, startWorker }, print);
 }
 
-export async function runBatch(options: Batch, print: (line: string) => void): Promise<number> {
-  const { level = 'node', levels, stateMachine, storage } = options;
+export async function runBatch(options: Batch, engine: Engine, print: (line: string) => void): Promise<number> {
+  const { level = 'node', stateMachine, storage } = options;
+  const { levels } = engine;
   if (!Object.hasOwn(levels, level))
     throw new RangeError(`invalid level "${level}": must be one of ${Object.keys(levels).join(', ')}`);
   if (level !== 'node' && (stateMachine ?? storage) !== undefined)
@@ -99,7 +104,7 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
     isOnDisk: options.checkpoints === true,
   });
   const totals: Totals = { seeds: 0, steps: 0, virtualMs: 0, operations: 0 };
-  const failed = await runAll(options, (result) => {
+  const failed = await runAll(options, engine, (result) => {
     coverage.add(result);
     totals.seeds++;
     totals.steps += result.steps;
@@ -111,7 +116,7 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
     if (options.hashes === true) print(`${result.seed} ${result.hash}`);
   });
   if (failed !== undefined) {
-    await report(options, failed, print);
+    await report(options, engine, failed, print);
     return 1;
   }
   for (const line of summary(totals, coverage, (performance.now() - start) / 1000)) print(line);
@@ -119,7 +124,12 @@ export async function runBatch(options: Batch, print: (line: string) => void): P
 }
 
 /** Reports a failure. The seed is printed first, because shrinking can be slow and can itself fail if the run hangs. */
-async function report(options: Batch, failed: RunResult | Unfinished, print: (line: string) => void): Promise<void> {
+async function report(
+  options: Batch,
+  engine: Engine,
+  failed: RunResult | Unfinished,
+  print: (line: string) => void,
+): Promise<void> {
   const { logFolder = 'reports', command, onlyFaults } = options;
   const isUnfinished = 'unfinished' in failed;
   if (!isUnfinished) for (const line of failed.log) print(line);
@@ -132,16 +142,16 @@ async function report(options: Batch, failed: RunResult | Unfinished, print: (li
     const path = join(logFolder, `simulation-${run.seed}.log`);
     // The run takes longer when it logs every event.
     const seedTimeoutMs = Math.max(5000, 2 * timeoutOf(options));
-    await inThread({ ...options, seedTimeoutMs }, (ask) => ask({ record: run, path })).catch(() => 'as before');
+    await inThread({ seedTimeoutMs }, engine, (ask) => ask({ record: run, path })).catch(() => 'as before');
     print(`partial event log: ${path}`);
     return;
   }
   print('shrinking the list of faults …');
   const lines = isInThisThread(options)
-    ? await failureReport(options.levels, run, failed, logFolder, command)
-    : await inThread(options, (ask) => ask({ report: failed, run, logFolder, command })).catch((error: Error) => [
-        `shrinking failed: ${error.message}`,
-      ]);
+    ? await failureReport(engine.levels, run, failed, logFolder, command)
+    : await inThread(options, engine, (ask) => ask({ report: failed, run, logFolder, command })).catch(
+        (error: Error) => [`shrinking failed: ${error.message}`],
+      );
   for (const line of lines as string[]) print(line);
 }
 
@@ -155,6 +165,7 @@ function optionsOf(
 /** Returns the first failure, if any. */
 async function runAll(
   options: Batch,
+  engine: Engine,
   passed: (result: RunResult) => void,
 ): Promise<RunResult | Unfinished | undefined> {
   const workers = Math.min(options.workers ?? availableParallelism(), options.seeds);
@@ -169,12 +180,12 @@ async function runAll(
     }
   };
   const inItsThread = (): Promise<void> =>
-    inThread(options, (ask) =>
+    inThread(options, engine, (ask) =>
       lane((run) =>
         (ask({ run }) as Promise<RunResult>).catch(({ message }: Error) => ({ unfinished: run, why: message })),
       ),
     );
-  if (isInThisThread(options)) await lane((run) => execute(options.levels, run));
+  if (isInThisThread(options)) await lane((run) => execute(engine.levels, run));
   else await Promise.all(Array.from({ length: workers }, inItsThread));
   return failed;
 }
@@ -186,8 +197,12 @@ const isInThisThread = ({ workers, stateMachine, storage }: Batch): boolean =>
 const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<Batch, 'seedTimeoutMs'>): number => seedTimeoutMs;
 
 /** Starts a thread for the duration of `use`. `ask` runs one task at a time in it, and rejects after the timeout. */
-async function inThread<T>(options: Batch, use: (ask: (task: Task) => Promise<unknown>) => Promise<T>): Promise<T> {
-  const worker = options.startWorker();
+async function inThread<T>(
+  options: Pick<Batch, 'seedTimeoutMs'>,
+  engine: Engine,
+  use: (ask: (task: Task) => Promise<unknown>) => Promise<T>,
+): Promise<T> {
+  const worker = engine.startWorker();
   let [settle, fail]: [(answer: unknown) => void, (error: Error) => void] = [() => {}, () => {}];
   const answered = (): Promise<unknown> => new Promise((resolve, reject) => ([settle, fail] = [resolve, reject]));
   worker.on('message', (answer) => settle(answer));
