@@ -48,9 +48,9 @@ export function occursInTests(pattern, testFiles) {
 
 /**
  * Whether a test file belongs to the gate, and would run unchanged in the long tier. The size, the modes and the seed of
- * a run reach a test only through environment variables.
+ * a run reach a test through environment variables, or through the global configuration of fast-check.
  * @param {string} file
  */
 export function repeatsGate(file) {
-  return !file.endsWith('.long.test.ts') && !occursInTests(/RAFT_LONG|RAFT_SEED|CONTRACT_MODES/, [file]);
+  return !file.endsWith('.long.test.ts') && !occursInTests(/RAFT_LONG|RAFT_SEED|CONTRACT_MODES|'fast-check'/, [file]);
 }

@@ -3,6 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { repeatsGate } from '../../scripts/files.mjs';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { releases, sampledReleases } from '../support/releases.js';
 import { root } from './files.js';
@@ -25,6 +26,13 @@ test('a missing commit skips its tests in a shallow clone or without Git, but fa
   expect(knows(shallow, '3c39d89d')).toBe('false\n');
   expect(knows(complete, 'HEAD~1')).toBe('true\n');
   expect(knows(complete, '3c39d89d')).toContain('this clone is complete but lacks it');
+});
+
+test.each([
+  ['packages/core/test/consensus/quorum.test.ts', false],
+  ['packages/core/test/consensus/snapshot.test.ts', true],
+])('repeatsGate(%s) is %s: only the first uses the seed, through fast-check', (file, expected) => {
+  expect(repeatsGate(join(root, file))).toBe(expected);
 });
 
 test('every sample of releases has the latest, and one of each command version', () => {
