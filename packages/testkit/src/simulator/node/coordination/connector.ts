@@ -144,8 +144,9 @@ export class SimulatedConnector implements Connector {
               if (isWatch) this.#probe(member, node);
             });
           };
-          // A node that stops fails all its calls. A waiting watch is not one of them, and ends with its connection.
-          if (isWatch) ended();
+          // A node that stops fails all its calls. A request that waits for a change or for the next leader is not one of
+          // them, and ends with its connection.
+          if (isWatch || Boolean(request.status?.awaitTerm)) ended();
         }),
     );
     serving.then(
