@@ -45,7 +45,8 @@ export interface HardState {
   readonly votedFor: NodeId | undefined;
   /**
    * The commit index when the record was written. It may be stale, because it is only written along with other changes.
-   * It lets a restarted node apply committed entries before it hears from a leader.
+   * It lets a restarted node apply committed entries before it hears from a leader. It can be past the end of the
+   * log if the stored snapshot covers it.
    */
   readonly commitIndex: LogIndex;
   /**

@@ -50,7 +50,7 @@ export function strictStorage(storage: Storage, onRejected: (reason: string) => 
       const before = log;
       const after = before && appended(before, batch);
       if (before === undefined || after === undefined) return storage.append(batch);
-      const reason = checkHardState(before, after) ?? checkLog(before, after, batch, snapshot);
+      const reason = checkHardState(before, after, snapshot) ?? checkLog(before, after, batch, snapshot);
       if (reason !== undefined) return reject(reason);
       log = after;
       inFlight.add(batch);
@@ -116,12 +116,18 @@ function appended(log: Content, batch: LogBatch): Content | undefined {
   }
 }
 
-function checkHardState({ hardState: old }: Content, { hardState, lastIndex }: Content): string | undefined {
+function checkHardState(
+  { hardState: old }: Content,
+  { hardState, lastIndex }: Content,
+  snapshot: TermRun,
+): string | undefined {
   if (hardState.term < old.term) return 'the term goes back';
   if (hardState.term === old.term && old.votedFor !== undefined && hardState.votedFor !== old.votedFor)
     return 'the vote changes within a term';
   if (hardState.commitIndex < old.commitIndex) return 'the commit index goes back';
-  return hardState.commitIndex > lastIndex ? 'the commit index is past the end of the log' : undefined;
+  // After a full disk, a node can store a vote between installing a snapshot and resetting its log.
+  const isCovered = hardState.commitIndex <= Math.max(lastIndex, snapshot.index);
+  return isCovered ? undefined : 'the commit index is past the log and the snapshot';
 }
 
 function checkLog(before: Content, after: Content, batch: LogBatch, snapshot: TermRun): string | undefined {
