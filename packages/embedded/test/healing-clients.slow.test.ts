@@ -26,7 +26,10 @@ async function startInstance(discover: string[], listen: string) {
   return cluster;
 }
 
-/** Starts three instances and a remote client. `loseMajority` replaces all instances but `survivor` with empty ones. */
+/**
+ * Starts three instances and a remote client. `loseMajority` replaces all instances but `survivor` with empty ones, and
+ * resolves with the old cluster's last index.
+ */
 async function startCluster(survivorRole: string) {
   const discover = Object.values(await freePeers(3));
   const all = await Promise.all(discover.map((listen) => startInstance(discover, listen)));
@@ -35,12 +38,14 @@ async function startCluster(survivorRole: string) {
   const survivor = all.find(({ node }) => node.status().role === survivorRole)!;
   const remote = await connectCluster({ discover, logger() {} });
   onTestFinished(remote.close);
-  async function loseMajority(): Promise<void> {
+  async function loseMajority(): Promise<number> {
     const { clusterUuid } = survivor.node.status();
     const lost = all.filter((one) => one !== survivor);
     await Promise.all(lost.map(({ node }) => node.stop()));
+    const lastIndex = Math.max(...all.map(({ node }) => node.status().lastIndex));
     await Promise.all(lost.map((one) => startInstance(discover, discover[all.indexOf(one)]!)));
     await expect.poll(() => survivor.node.status().clusterUuid, patiently).not.toBe(clusterUuid);
+    return lastIndex;
   }
   return { survivor, remote, loseMajority };
 }
@@ -61,10 +66,10 @@ async function useClient({ kv, cron }: Awaited<ReturnType<typeof connectCluster>
   cron(name, '* * * * * *', ({ token }) => void (tokens.cron = token), { ttlMs });
   await expect.poll(() => Math.min(tokens.leader, tokens.cron), patiently).toBeGreaterThan(0);
 
-  return async (healedAt: number): Promise<void> => {
+  return async (oldLastIndex: number): Promise<void> => {
     await aborted(held.signal);
     expect(await waiter).toBe(true);
-    await expect.poll(() => Math.min(tokens.leader, tokens.cron), patiently).toBeGreaterThan(healedAt);
+    await expect.poll(() => Math.min(tokens.leader, tokens.cron), patiently).toBeGreaterThan(oldLastIndex);
     expect(await kv.once(name, () => {})).toEqual({ ran: false });
     // The holder has stopped, so its TTL of an hour no longer matters.
     expect(await kv.withLock(name, () => 'ran', { ttlMs, ...limits })).toBe('ran');
@@ -116,8 +121,7 @@ it.each(isLong ? ['leader', 'follower'] : ['follower'])(
     ];
     await expect.poll(() => remote.kv.get('b'), patiently).toBeDefined();
 
-    await loseMajority();
-    const healedAt = survivor.node.status().snapshotIndex;
+    const oldLastIndex = await loseMajority();
     const [a, b, app] = await Promise.all(stops.map((stop) => stop()));
     const count = async (key: string) => Number(Buffer.from((await remote.kv.get(key, limits))!.value).toString());
     // An acknowledged write may be lost, but a write that was reported as not applied must be absent.
@@ -126,6 +130,6 @@ it.each(isLong ? ['leader', 'follower'] : ['follower'])(
     const total = await survivor.app.propose(['add'], limits);
     expect(total).toBeGreaterThanOrEqual(2);
     expect(total - 2).toBeLessThanOrEqual(app!.acknowledged + app!.unknown);
-    await Promise.all(checks.map((check) => check(healedAt)));
+    await Promise.all(checks.map((check) => check(oldLastIndex)));
   },
 );
