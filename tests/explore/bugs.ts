@@ -84,7 +84,7 @@ export const bugs = {
   'a learner that blocks the election never campaigns': {
     violates: 'recovery',
     file: 'election.ts',
-    replace: ' || state.blocksCandidate',
+    replace: ' || state.blockedCandidate !== undefined',
     with: '',
   },
   'a joint commit ignores the old voters': {

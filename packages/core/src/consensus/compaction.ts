@@ -113,7 +113,7 @@ export function firstSendableIndex(
 /** Asks the host to send a snapshot to a reachable follower, unless one is already being sent. */
 export function requestSnapshot(state: Leader, peer: NodeId, progress: Progress): void {
   const isReachable = progress.hasAnswered && state.now - progress.contactAt < state.options.electionTimeoutMs.max;
-  if (progress.isStreaming || !isReachable || state.now < progress.snapshotAgainAt) return;
+  if (state.needsSnapshot || progress.isStreaming || !isReachable || state.now < progress.snapshotAgainAt) return;
   // Skip the backoff if commits have stalled, because the quorum may depend on this follower.
   const isCommitting = state.log.commitIndex >= state.leader.catchUp.index;
   if (state.now < progress.catchUpAgainAt && isCommitting) return;

@@ -15,7 +15,7 @@ import { requestReads, startReads } from './read-index.js';
 import { releaseApplied, replyToLeader, sendAppends } from './replication.js';
 import { requestMissingSnapshot, sendInstalledReplies } from './snapshot.js';
 import type { Leader, RaftState, RareEffects } from './state.js';
-import { continueTransfer, settleTransfer, stepDownAfterRemoval } from './transfer.js';
+import { continueTransfer, settleTransfer, stepDownAfterRemoval, transferForSnapshot } from './transfer.js';
 
 const none: readonly never[] = [];
 const nothingRare: RareEffects = {};
@@ -31,7 +31,7 @@ const nothingUnwritten: Unwritten = { resetTo: undefined, truncateFrom: undefine
  * - `messagesAfterHardState`: messages that are sent once the term and the vote are durable;
  * - `follower.mustReply`, or newly durable entries: an AppendEntriesResponse;
  * - `follower.installedReplies`: an InstallSnapshotResponse, once the log is durable up to the snapshot's end;
- * - `needsSnapshot`: a response that requests the leader's snapshot;
+ * - `needsSnapshot`: a response that requests the leader's snapshot, or on a leader, the start of a transfer;
  * - `readRequests`: a follower's ReadIndex;
  * - a follower's `nextIndex` at or before the last entry: AppendEntries with entries;
  * - a new `leader.round`, or a commit notification that is due: AppendEntries without entries;
@@ -97,6 +97,7 @@ function flushLeader(state: Leader): void {
   if (state.leader.removedFollowers > 0) dropRemovedFollowers(state);
   reviseHeartbeat(state);
   if (state.jobs !== 'none') keepLease(state);
+  if (state.needsSnapshot) transferForSnapshot(state);
   continueTransfer(state);
   if (state.leader.mustStepDown) stepDownAfterRemoval(state);
 }

@@ -69,7 +69,7 @@ export function startPeriodicRound(state: Leader): void {
 
 export function validateProposal(state: RaftState, bytes: number): ProposalRejection | undefined {
   if (!state.isLeader()) return 'notLeader';
-  if (state.leader.mustStepDown) return 'transferring';
+  if (state.leader.mustStepDown || state.needsSnapshot) return 'transferring';
   if (isFullForLong(state)) return 'diskFull';
   // A transfer first waits for leader-only jobs, which may need their last commands to complete.
   if (state.transfer !== undefined && state.jobs !== 'running') return 'transferring';

@@ -74,7 +74,7 @@ export interface InitialState {
   readonly snapshot?: SnapshotMeta | undefined;
   /**
    * Set if the snapshot is unreadable, so the log cannot be applied until a leader sends a new one. The node still has
-   * its log and vote, so it appends entries and votes, but does not campaign.
+   * its log and vote, so it appends entries and votes. It campaigns only to pass its log on to a candidate that needs it.
    */
   readonly needsSnapshot?: boolean | undefined;
   /**

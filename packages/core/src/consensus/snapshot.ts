@@ -94,7 +94,7 @@ export function sendInstalledReplies(state: RaftState): void {
   state.follower.installedReplies = waiting;
 }
 
-/** Handles an unreadable local snapshot. The node keeps its log and vote, but cannot lead until it has a new one. */
+/** Handles an unreadable local snapshot. The node keeps its log and vote, and waits for a leader to send another. */
 export function snapshotDamaged(state: RaftState): void {
   state.needsSnapshot = true;
   if (!state.isFollower()) stepDown(state, 'the snapshot is corrupt');

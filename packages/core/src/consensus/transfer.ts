@@ -97,6 +97,12 @@ export function transferIfStalled(state: Leader): void {
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
+/** A node that has lost its snapshot leads only until another voter has its log (`extensions/blocked-candidate.ts`). */
+export function transferForSnapshot(state: Leader): void {
+  if (state.transfer !== undefined || state.blockedCandidate === undefined) return;
+  begin(state, state.blockedCandidate, { isRequested: false, mustStepDown: true, acceptsAnyVoter: true });
+}
+
 /** Hands over if this leader's disk lags. Called at each commit, when only the fastest voters have the committed entry. */
 export function transferIfOutpaced(state: Leader): void {
   const { disk, leader, log, now } = state;
@@ -244,7 +250,8 @@ export function settleTransfer(state: RaftState): void {
   if (state.isLeader() && state.currentTerm === transfer.term) {
     if (state.now < transfer.deadline) return;
     end(state, undefined, `${transfer.target} did not take over within an election timeout`);
-    if (transfer.mustStepDown) stepDown(state, 'the disk is unresponsive', 'disk');
+    if (transfer.mustStepDown)
+      stepDown(state, state.needsSnapshot ? 'this node needs a snapshot' : 'the disk is unresponsive', 'disk');
   } else if (state.leaderId === state.id) end(state, undefined, 'this node was elected again');
   else if (state.leaderId !== undefined) {
     if (state.leaderId === transfer.target) state.attempts.priorityTransfers = 0;

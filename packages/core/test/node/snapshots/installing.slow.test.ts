@@ -473,6 +473,26 @@ test('a node with a corrupt snapshot votes and stores entries, but does not lead
   await propose(cluster.member('2'), ['more']);
 });
 
+test('a node with a corrupt snapshot and the longest log hands over to a voter, which then repairs it', async () => {
+  cluster = testCluster({ options });
+  const leader = await cluster.elect();
+  await propose(leader, named(0, 25));
+  await cluster.clock.advance(100);
+  // Only node 3 has the acknowledged command, and does not learn that it is committed.
+  cluster.network.isolate('2');
+  await propose(leader, ['last']);
+  await leader.node.stop();
+  const again = await cluster.recreate('3');
+  corrupt(again.storage);
+  await again.node.start();
+  cluster.network.heal();
+  await cluster.clock.advance(3000);
+  expect(cluster.member('2').node.status().role).toBe('leader');
+  await propose(cluster.member('2'), ['more']);
+  await cluster.clock.advance(100);
+  for (const id of ['2', '3']) expect(texts(cluster.member(id))).toEqual([...named(0, 25), 'last', 'more']);
+});
+
 test('a node with a corrupt snapshot does not campaign', async () => {
   cluster = testCluster({ options });
   const leader = await cluster.elect();
