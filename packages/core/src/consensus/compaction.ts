@@ -101,7 +101,7 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
  */
 export function firstSendableIndex(
   { configuration, log, options, startIndex }: RaftState,
-  progress: Progress,
+  progress: Pick<Progress, 'mayReplay'>,
 ): LogIndex {
   // A new cluster has nothing to take a snapshot of, and may need a late founder for its first commit.
   const isForming = log.commitIndex === 0 && configuration.learners.length + configuration.returning.length === 0;

@@ -1,4 +1,5 @@
 import type { RequestVote } from '../../messages.js';
+import { firstSendableIndex } from '../compaction.js';
 import type { RaftState } from '../state.js';
 
 // Raft can always elect a leader because the server with the most up-to-date log gets every vote. That fails if this
@@ -14,14 +15,17 @@ import type { RaftState } from '../state.js';
 // transfer as soon as it is elected (`transferForSnapshot`). It also commits nothing: a commit can trigger another entry,
 // such as the record of the stores, which would put its log ahead of the candidate's again.
 
-/** Called when this node rejects a candidate. A candidate that lacks a committed entry could not have won anyway. */
+/** Called when this node rejects a candidate. */
 export function recordBlockedCandidate(state: RaftState, request: RequestVote): void {
   const { from, lastLogIndex, lastLogTerm, leaderQuery } = request;
   const { log } = state;
   // The sender of a leader query may have no snapshot either, and the two would hand over to each other forever.
   if (state.needsSnapshot ? leaderQuery === true : state.isVoter) return;
   if (log.isCandidateUpToDate(lastLogIndex, lastLogTerm)) return;
-  if (lastLogIndex < log.commitIndex || lastLogTerm < (log.termAt(log.commitIndex) ?? 0)) return;
+  // A node without a snapshot can help only a candidate that needs none. A learner is no obstacle to a candidate that
+  // lacks a committed entry, which could not have won anyway.
+  const index = state.needsSnapshot ? firstSendableIndex(state, { mayReplay: false }) - 1 : log.commitIndex;
+  if (lastLogIndex < index || lastLogTerm < (log.termAt(index) ?? 0)) return;
   // Give the voters an election timeout to find a leader without this node.
   if (state.blockedCandidate === undefined) state.drawElectionTimeout();
   state.blockedCandidate = from;

@@ -473,24 +473,35 @@ test('a node with a corrupt snapshot votes and stores entries, but does not lead
   await propose(cluster.member('2'), ['more']);
 });
 
-test('a node with a corrupt snapshot and the longest log hands over to a voter, which then repairs it', async () => {
-  cluster = testCluster({ options });
+/** Leaves node 2, which has missed the last `missed` commands, and node 3, which has them but has a corrupt snapshot. */
+async function loseLeaderAndSnapshot(missed: number, more: Partial<Options> = {}): Promise<Member> {
+  cluster = testCluster({ options: { ...options, ...more } });
   const leader = await cluster.elect();
   await propose(leader, named(0, 25));
   await cluster.clock.advance(100);
-  // Only node 3 has the acknowledged command, and does not learn that it is committed.
   cluster.network.isolate('2');
-  await propose(leader, ['last']);
+  await propose(leader, named(25, 25 + missed));
   await leader.node.stop();
   const again = await cluster.recreate('3');
   corrupt(again.storage);
   await again.node.start();
   cluster.network.heal();
-  await cluster.clock.advance(3000);
-  expect(cluster.member('2').node.status().role).toBe('leader');
-  await propose(cluster.member('2'), ['more']);
+  await cluster.clock.advance(5000);
+  return again;
+}
+
+test.each([1, 300])('a node with a corrupt snapshot passes on %i commands that only it has', async (missed) => {
+  const again = await loseLeaderAndSnapshot(missed, { retainedEntries: 1000 });
+  const successor = cluster.member('2');
+  await propose(successor, ['more']);
   await cluster.clock.advance(100);
-  for (const id of ['2', '3']) expect(texts(cluster.member(id))).toEqual([...named(0, 25), 'last', 'more']);
+  for (const member of [successor, again]) expect(texts(member)).toEqual([...named(0, 25 + missed), 'more']);
+});
+
+test('a node with a corrupt snapshot does not campaign if the candidate needs entries that it has compacted', async () => {
+  const again = await loseLeaderAndSnapshot(30);
+  expect(again.sends.flat().filter(({ type }) => type === 'requestVote')).toEqual([]);
+  expect(cluster.member('2').node.status().role).not.toBe('leader');
 });
 
 test('a node with a corrupt snapshot does not campaign', async () => {
