@@ -21,6 +21,8 @@ describe.for(variants(['startNode', 'joinCluster'] as const))('%s', (api) => {
       skip(!knowsCommit(commit), `this clone does not contain commit ${commit}`);
       const earlier: AppRelease = { application: 'tablesWithFees', version: 1, checkout: await builtRelease(commit) };
       const cluster = await LedgerCluster.start(api, earlier);
+      // A payment costs as much as its row is large, so with few accounts, the replay time is quadratic in the test's duration.
+      cluster.busyAccounts.push(...Array.from({ length: 30 }, (_, at) => `account-${at}`));
       await cluster.waitForVersion(1);
 
       const deploy = async (release: AppRelease): Promise<void> => {

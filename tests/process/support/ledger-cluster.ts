@@ -65,13 +65,14 @@ interface Member extends Process {
 
 const poll = (check: () => Promise<void>): Promise<void> => vi.waitFor(check, { timeout: 60_000 });
 
-const busyAccounts = ['ada', 'bob', 'eve'];
 /** Steady writes never use this account. */
 export const dormantAccount = 'zoe';
 
 /** Three processes with data directories and default timeouts. Each one makes payments for as long as it runs. */
 export class LedgerCluster {
   readonly directory: string = temporaryDirectory();
+  /** The accounts of the steady writes. A test may add more. */
+  readonly busyAccounts: string[] = ['ada', 'bob', 'eve'];
   readonly receipts: Map<string, number> = new Map();
   /** The errors of steady writes, except those whose process exited. */
   readonly failedWrites: string[] = [];
@@ -174,7 +175,7 @@ export class LedgerCluster {
   /** All payments as `account/id` and the payment, in the order in which each account received them. */
   async payments(id: Id): Promise<[string, Payment][]> {
     const payments: [string, Payment][] = [];
-    for (const account of [...busyAccounts, dormantAccount]) {
+    for (const account of [...this.busyAccounts, dormantAccount]) {
       for (const payment of await this.member(id).call('payments', account))
         payments.push([`${account}/${payment.id}`, payment]);
     }
@@ -209,7 +210,7 @@ export class LedgerCluster {
     const write = async (): Promise<void> => {
       for (let count = 0; !writer.stop.signal.aborted; await sleep(20)) {
         try {
-          await this.pay(id, busyAccounts[count++ % busyAccounts.length]!, crypto.randomUUID());
+          await this.pay(id, this.busyAccounts[count++ % this.busyAccounts.length]!, crypto.randomUUID());
           writer.acknowledged++;
         } catch (error) {
           if ((error as CallError).code === 'LOST') return;
