@@ -26,5 +26,6 @@ export function printingHost(stateMachine: object, clock: Clock): MachineHost {
 }
 
 export function switchToLatest(versions: Versions): void {
-  versions.switchTo(versions.known.at(-1)!, versions.isUsed() ? 'migrate' : 'initial');
+  const latest = versions.known.at(-1)!;
+  versions.switchTo(latest, versions.isUsed() ? 'migrate' : 'initial', versions.rowEncodingOf?.(latest));
 }

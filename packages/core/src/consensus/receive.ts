@@ -1,8 +1,8 @@
-import type { Message } from '../messages.js';
+import type { Message, Propose } from '../messages.js';
 import { followLaterTerm, receiveRequestVote, receiveRequestVoteResponse } from './election.js';
 import { isFromOtherCluster } from './extensions/cluster-uuid.js';
 import { recordInitialVersions } from './extensions/command-version.js';
-import { receivePropose } from './extensions/forwarding.js';
+import { admitPropose, receivePropose } from './extensions/forwarding.js';
 import { detectCluster, receiveWhileFounding } from './extensions/founding.js';
 import { detectShortTimeout } from './extensions/mixed-heartbeats.js';
 import { memberReturned } from './extensions/quiescence.js';
@@ -20,6 +20,14 @@ export function receiveMessage(state: RaftState, message: Message): void {
   if (message.term > state.currentTerm && followLaterTerm(state, message)) return;
   dispatch(state, message);
   wakeForMessage(state, message);
+}
+
+/** The part of `receiveMessage` that precedes appending the commands. See `Raft.admitForwarded`. */
+export function admitForwarded(state: RaftState, message: Propose): boolean {
+  if (screenMessage(state, message) === 'done') return false;
+  const isAdmitted = admitPropose(state, message);
+  wakeForMessage(state, message);
+  return isAdmitted;
 }
 
 function dispatch(state: RaftState, message: Message): void {

@@ -169,6 +169,12 @@ export class RaftStatus {
     return appliedIndex >= (leader?.emptyEntryIndex ?? follower?.firstCommit ?? Number.POSITIVE_INFINITY);
   }
 
+  /** The index of this leader's first entry or, if there is one, its last version switch. Infinity on any other node. */
+  get barrierIndex(): LogIndex {
+    const { leader } = this.state;
+    return leader === undefined ? Number.POSITIVE_INFINITY : Math.max(leader.emptyEntryIndex, leader.switchIndex);
+  }
+
   /** The command version that this member reports to the others. */
   get ownVersion(): number {
     return ownVersion(this.state) ?? 0;

@@ -48,6 +48,9 @@ export function runQuery<State>(format: Format, name: string, state: State, quer
   }
 }
 
+/** The name of the entries that hold the rows of a command (`tables/row-entries.ts`). No caller can propose one. */
+export const ROWS = '$rows';
+
 export type CallKind = 'commands' | 'queries';
 
 /** The methods receive only names that are keys of `commands` or `queries`. */
@@ -60,6 +63,8 @@ interface CallTarget<Commands> {
   /** Rejects a call before it is encoded. */
   checkCall(kind: CallKind, name: string, args: readonly unknown[]): void;
   execute(name: string, args: readonly unknown[], index: LogIndex): unknown;
+  /** Present if the log may have row entries. */
+  readonly applyRows?: ((entry: readonly unknown[], index: LogIndex) => unknown) | undefined;
   query(name: string, args: readonly unknown[]): unknown;
 }
 
@@ -68,7 +73,7 @@ export function dispatchCalls<Commands, Queries>(
   format: Format,
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
-  const { commands, queries, commandVersions, trimsArguments = false } = calls;
+  const { applyRows, commands, queries, commandVersions, trimsArguments = false } = calls;
   // Many commands return nothing, and every member encodes that for the session. A custom codec still sees each result.
   const noResult = format.text && format.encode({}, 'result');
   return {
@@ -118,6 +123,8 @@ export function dispatchCalls<Commands, Queries>(
       definitionCalls.count++;
       return entries.map(({ command, index }) => {
         try {
+          if (applyRows !== undefined && command[0] === ROWS)
+            return applyRows(command, index) as FunctionResult<Commands>;
           // A node that does not know a command must stop, because skipping it would make this replica diverge.
           const [name, ...args] = command as readonly unknown[];
           if (!Object.hasOwn(commands, name as string))

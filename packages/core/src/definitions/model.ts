@@ -3,6 +3,7 @@ import type { Pause } from '../node/commands/pause.js';
 import type { Changes, Scope } from '../node/machine/changes.js';
 import type { PauseLimit, ValueSource } from '../node/machine/digest-source.js';
 import type { MachineHosts } from '../node/machine/hosts.js';
+import type { RowEncoding, RowLog } from '../node/machine/row-log.js';
 import type { LogIndex } from '../types.js';
 import type { CallKind } from './calls.js';
 import type { Format } from './format.js';
@@ -37,6 +38,8 @@ export interface Model {
   readonly schema?: Schema;
   /** Whether its store reports each command to `MachineHost.receipts`. A `previous` from an earlier release does not. */
   readonly recordsRuns?: boolean;
+  /** Present for `replicate: 'rows'`. */
+  readonly rowEncoding?: RowEncoding | undefined;
   /** For each of those tables that has silently lost its alarm, the version that omitted it. */
   readonly omittedAlarms?: ReadonlyMap<string, number>;
   /** The tables of the previous model that must be empty before this one removes them. */
@@ -74,6 +77,8 @@ export interface Item {
 /** The state of one model. */
 export interface Store {
   readonly execute: (name: string, args: readonly unknown[], index: LogIndex) => unknown;
+  /** Replaces `execute` for `replicate: 'rows'`. */
+  readonly rowLog?: StoreRowLog | undefined;
   readonly query: (name: string, args: readonly unknown[]) => unknown;
   readonly snapshot: () => AsyncIterable<Uint8Array>;
   readonly restore: (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
@@ -102,6 +107,14 @@ export interface Store {
    */
   adopt(items: SortedPages<Item>, migration: Migration & Origin): void;
 }
+
+export interface StoreRowLog extends Pick<RowLog, 'discard' | 'run'> {
+  /** Stores the rows of a decoded row entry, and returns the command's result. */
+  apply(entry: readonly unknown[], index: LogIndex, observeAlarm: ObserveAlarm | undefined): unknown;
+}
+
+/** See `Alarms.observe`. */
+export type ObserveAlarm = (key: unknown, execute: () => unknown) => unknown;
 
 /** The previous version's model and store. */
 export interface Origin {

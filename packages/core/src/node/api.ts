@@ -491,6 +491,8 @@ export interface StateMachineVersion {
   readonly waitingFor: readonly NodeId[];
   /** Whether this node holds the switch, as with `automatic: false`. */
   readonly isHeld: boolean;
+  /** Present if the active version has `replicate: 'rows'`. Otherwise, the log holds commands. */
+  readonly replicate?: 'rows' | undefined;
   /** On the leader: why the rehearsal failed, or its results differed, when the switch was due. The leader keeps trying. */
   readonly error?: string | undefined;
   /** On the leader: the number of alarms that it has logged as `alarm_failed`, and that have not recovered. Absent if 0. */

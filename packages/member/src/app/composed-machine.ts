@@ -87,7 +87,7 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#app = app;
     const traits = traitsOf(app);
     const versions = commandVersionsOf(traits.versions, given);
-    const { commandNames: names, indexWaits, limitedDigest, pause, scopeOf, valueDigest } = traits;
+    const { commandNames: names, indexWaits, limitedDigest, pause, rowLog, scopeOf, valueDigest } = traits;
     this.#token = traits.identity;
     this.#changes = traits.changes ?? new Changes();
     const nameOf = (command: unknown): string | undefined => {
@@ -137,6 +137,11 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
         ofCommand: (command, index) =>
           command instanceof AppCall ? indexWaits.ofCommand(command.value, index) : undefined,
         ofQuery: (query) => (query instanceof AppCall ? indexWaits.ofQuery(query.value) : undefined),
+      },
+      rowLog: rowLog && {
+        ...rowLog,
+        run: (data, start, context) =>
+          mark.every((byte, at) => data[start + at] === byte) ? rowLog.run(data, start + mark.length, context) : data,
       },
       changes: this.#changes,
       scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),

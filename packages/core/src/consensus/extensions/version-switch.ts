@@ -11,7 +11,8 @@ import { isSettled } from './readmission.js';
 // migration on exactly the state that all members will migrate. The host then calls `appendSwitch`, or postpones the
 // switch, which lets commands continue.
 //
-// "Switch entries, format 1": a configuration entry with the additional field `switch`.
+// "Switch entries, format 1": a configuration entry with the additional field `switch`. Format 2, which only a version
+// with `replicate: 'rows'` uses, adds the field `rows`, with the kind of its codec.
 
 /**
  * How the new version gets its state. A cluster without commands starts from `initial`, so that members agree whether or
@@ -20,14 +21,17 @@ import { isSettled } from './readmission.js';
 export type SwitchKind = 'initial' | 'migrate';
 
 /** Returns false if no switch is due, or another configuration change has to finish first. */
-export function appendSwitch(state: Leader, kind: SwitchKind): boolean {
+export function appendSwitch(state: Leader, kind: SwitchKind, rows: string | undefined): boolean {
   const commandVersion = switchVersionOf(state);
   if (commandVersion === undefined || !isSettled(state)) return false;
-  const data = withEntryFields(encodeConfiguration({ ...state.configuration, commandVersion }), { switch: kind });
+  const data = withEntryFields(encodeConfiguration({ ...state.configuration, commandVersion }), { switch: kind, rows });
   state.leader.switchIndex = appendEntry(state, EntryType.configuration, data);
   state.leader.loggedTime = undefined;
   return true;
 }
+
+/** Returns undefined if the version of this switch logs commands. */
+export const switchRowsOf = ({ data }: Entry): string | undefined => entryFieldsOf(data)['rows'] as string | undefined;
 
 /** Returns undefined for any entry but a switch. */
 export function switchKindOf({ type, data }: Entry): SwitchKind | undefined {

@@ -4,7 +4,7 @@ import type { ChangeObserver, Scope } from '../../node/machine/changes.js';
 import type { AlarmContext } from '../../node/machine/versions.js';
 import { Heap } from '../../util/heap.js';
 import { describeThrown } from '../../util/thrown.js';
-import type { Item } from '../model.js';
+import type { Item, ObserveAlarm } from '../model.js';
 import { ALARM } from './command.js';
 import { AlarmSource } from './source.js';
 import type { ActiveVersion } from './source.js';
@@ -55,7 +55,7 @@ interface ScheduledAlarm {
 export interface Alarms {
   failing(): number;
   /** Wraps the execution of the alarm command. */
-  observe(key: unknown, execute: () => unknown): unknown;
+  readonly observe: ObserveAlarm;
   readonly stop: () => void;
 }
 

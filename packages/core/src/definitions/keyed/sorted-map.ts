@@ -67,6 +67,11 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
     return false;
   }
 
+  /** Whether `put` has stored the row in this map, and not in one that this map was copied from. */
+  isOwn(key: string): boolean {
+    return this.get(key)?.stamp?.map === this.#stamp.map;
+  }
+
   keys(after: string | undefined, limit: number): string[] {
     const keys: string[] = [];
     for (const { key } of this.range(after ?? '', undefined)) if (key !== after && keys.push(key) === limit) break;

@@ -8,7 +8,7 @@ import { IndexEntries } from './index-entries.js';
 import { firstPartOf, justAfter, keyIn } from './positions.js';
 import { boundsOf, scopeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, keyOf, nameOf } from '../keyed/row-ids.js';
+import { idOf, keyOf, nameOf, tableOf } from '../keyed/row-ids.js';
 import type { IndexSchema, Schema, TableSchema } from './schema.js';
 import { requireStackSpace } from './stack.js';
 
@@ -46,6 +46,9 @@ export interface Build {
   /** Set if a row cannot be migrated. */
   failure?: { readonly error: unknown };
 }
+
+/** What a call reads. */
+export type RowSource = Pick<IndexedRows, 'buildOf' | 'finish' | 'get' | 'list' | 'schema'>;
 
 /** Limits the size of a status, and the number of time series. */
 const MAX_REPORTED_TABLES = 1000;
@@ -91,8 +94,8 @@ export class IndexedRows {
       const hasPlaceholders = origin === 'objects' || (old && previous?.buildOf(old, undefined)) !== undefined;
       const { low, high } = boundsOf(table);
       // A migration keeps every row of a table. Counting them again would convert all of its pages in one step.
-      const size = previous instanceof IndexedRows ? (previous.#sizes.get(table.name) ?? 0) : rows.count(low, high);
-      this.#sizes.set(table.name, size);
+      const size = previous instanceof IndexedRows ? previous.#sizes.get(table.name) : undefined;
+      this.#sizes.set(table.name, size ?? rows.count(low, high));
       if ((indexes.length > 0 || hasPlaceholders) && rows.range(low, high).next().done !== true)
         this.#add({ table, indexes, hasPlaceholders, waiting: [], advance: this.#filler(table, indexes) });
     }
@@ -203,6 +206,19 @@ export class IndexedRows {
       // The function accepted this row before, so the caller reports it as unstable.
       return false;
     }
+  }
+
+  /** Stores a row from the log. The leader may have other indexes and tables, and this member cannot reject what it has accepted. */
+  put(id: string, stored: object | undefined, row: object | undefined): void {
+    const table = this.schema.tableOf(id);
+    if (table !== undefined) {
+      const positions = table.indexes.map((index) => this.#positionOf(index, id, row));
+      return this.write({ table, id, stored, row, positions });
+    }
+    this.#owner.willChange?.(id);
+    this.#owner.hosts.first?.tableUnknown?.(tableOf(id));
+    if (row === undefined) this.rows.delete(id);
+    else this.rows.put(id, row);
   }
 
   write({ id, positions, row, stored, table }: Write): void {

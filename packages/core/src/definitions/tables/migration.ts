@@ -6,16 +6,17 @@ import { LazyRow } from '../keyed/sorted-map.js';
 import type { Guard, Item, Model } from '../model.js';
 import { itemsOf } from '../keyed/pairs.js';
 import { boundsOf } from './range.js';
-import { idOf, keyOf, nameOf } from '../keyed/row-ids.js';
+import { idOf, keyOf, nameOf, tableOf } from '../keyed/row-ids.js';
 import type { Schema, TableSchema } from './schema.js';
 
 /** Returns the rows that `items` of the previous version become, in order. Each row is converted on first use. */
 export function migrateToTables(before: Model, model: Model, items: readonly Item[], guard: Guard): Item[] {
-  if (before.schema !== undefined) return migrateRows(before.schema, model.schema!, items, guard);
+  if (before.schema !== undefined) return migrateRows(before.schema, model, items, guard);
   return before.isKeyed ? splitObjects(before, model, items, guard) : splitState(model, items[0]!.state, guard);
 }
 
-function migrateRows(before: Schema, schema: Schema, items: readonly Item[], guard: Guard): Item[] {
+function migrateRows(before: Schema, model: Model, items: readonly Item[], guard: Guard): Item[] {
+  const schema = model.schema!;
   const load = (old: unknown, id: string): unknown =>
     old &&
     guard(
@@ -27,13 +28,27 @@ function migrateRows(before: Schema, schema: Schema, items: readonly Item[], gua
     );
   const rows: Item[] = [];
   let table: TableSchema | undefined;
+  let isKept = false;
   let end = '';
   for (const item of items) {
     // The items are in order, so each table is looked up only once.
-    if (item.key >= end) [table, end] = [schema.tableOf(item.key), boundsOf(before.tableOf(item.key)!).high];
-    if (table !== undefined) rows.push(table.migrate === undefined ? item : new LazyRow(item, load));
+    if (item.key >= end) {
+      const name = tableOf(item.key);
+      [table, end] = [schema.tables.get(name), boundsOf({ name }).high];
+      // With `replicate: 'rows'`, there may be rows of a table that only another release defines. Only `migrate` drops rows.
+      isKept = table !== undefined || !before.tables.has(name);
+      if (isKept && table === undefined && model.rowEncoding === undefined)
+        guard(() => `the table ${name}`, rejectUnknownTable);
+    }
+    if (isKept) rows.push(table?.migrate === undefined ? item : new LazyRow(item, load));
   }
   return rows;
+}
+
+function rejectUnknownTable(): never {
+  throw new Error(
+    "it has rows, but neither version defines it; add it to previous, and then keep it or set it to 'drop'",
+  );
 }
 
 /**

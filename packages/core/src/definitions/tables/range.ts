@@ -24,7 +24,7 @@ export interface Range extends Bounds {
 }
 
 /** '0' is the character after '/'. */
-export const boundsOf = ({ name }: TableSchema): Bounds => ({ low: idOf(name, ''), high: `${name}0` });
+export const boundsOf = ({ name }: Pick<TableSchema, 'name'>): Bounds => ({ low: idOf(name, ''), high: `${name}0` });
 
 /** Subscriptions are filed by the first part that they match, so a write need not look at other users' ranges. */
 export const scopeOf = (order: string, firstPart: string = ''): string => `/${order}/${firstPart}`;

@@ -9,7 +9,9 @@ import { SortedMap } from '../keyed/sorted-map.js';
 import type { Model, Store, StoreOwner } from '../model.js';
 import { hashOf } from '../value-digest.js';
 import { IndexedRows } from './indexed-rows.js';
-import type { Rows, Write } from './indexed-rows.js';
+import type { Build, Rows, Write } from './indexed-rows.js';
+import { LoggedRows } from './logged-rows.js';
+import type { RunCommand } from './logged-rows.js';
 import { nameOf, tableOf } from '../keyed/row-ids.js';
 import { SecondRuns } from './second-run.js';
 import type { Outcome } from './second-run.js';
@@ -24,15 +26,19 @@ interface TableStore extends Store {
   contents(): IndexedRows;
 }
 
+const endOf = (build: Build): Promise<void> => new Promise((resolve) => void build.waiting.push(resolve));
+
 /** The state of `defineTables`. */
 export function openTableStore(model: Model, owner: StoreOwner): TableStore {
   const { changes, hosts, time } = owner;
   const { format } = model;
   const { canonical } = format;
   const schema = model.schema!;
+  /** With `replicate: 'rows'`, a command runs before the time entries ahead of it are applied. */
+  let timeAhead: number | undefined;
   const context = Object.freeze({
     get now() {
-      return time!.now;
+      return timeAhead ?? time!.now;
     },
   });
   const runs = new Map<string, number>();
@@ -87,8 +93,22 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     }
   }
 
+  const runAhead: RunCommand = (source, name, args, { index, now }) => {
+    timeAhead = now;
+    const options = { isCommand: true, isTrial: contents.isBuilding, isInspected: inspectsNextRun(name) };
+    const transaction = new Transaction(source, options);
+    const outcome = attempt(transaction, name, args);
+    if (transaction.neededBuild !== undefined) return endOf(transaction.neededBuild);
+    // The other members take the leader's word, so unlike in `execute`, this only has to reject the command.
+    if (transaction.failure !== undefined) throw transaction.failure.error;
+    if (transaction.hasReachedUseLimit) hosts.first?.limitReached?.(name, index, TOO_MANY_USES);
+    if (!(outcome.result instanceof CommandRejectedError)) warnOfLostChange(name, transaction);
+    return outcome;
+  };
+
   return {
     contents: () => contents,
+    rowLog: model.rowEncoding && new LoggedRows(model, () => contents, runAhead),
     execute(name, args, index) {
       const transaction = new Transaction(contents, { isCommand: true, isInspected: inspectsNextRun(name) });
       const checkAgain = secondRuns.plan(hosts.first, name, args);
@@ -120,8 +140,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       } catch {
         // The real call reports its own error.
       }
-      const build = trial.neededBuild;
-      return build && new Promise((resolve) => void build.waiting.push(resolve));
+      return trial.neededBuild && endOf(trial.neededBuild);
     },
     snapshot,
     // A command has already encoded or copied each row in one step.
@@ -129,13 +148,16 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     async restore(chunks) {
       const rows: Rows = new SortedMap();
       await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes) => {
-        if (schema.tableOf(id) === undefined)
+        if (schema.tableOf(id) === undefined && model.rowEncoding !== undefined)
+          hosts.first?.tableUnknown?.(tableOf(id));
+        else if (schema.tableOf(id) === undefined)
           throw new InvalidArgumentError(
             `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks. If this is a rollback, return to the release that added the table, or add the table to this definition, which keeps its rows. To delete the rows, keep the table in this version, and add a version that drops it`,
           );
         rows.put(id, format.decode(bytes) as object);
       });
-      contents = new IndexedRows(schema, rows, owner);
+      // A copy does not own these rows, so `LoggedRows` does not take them for rows from the log.
+      contents = new IndexedRows(schema, model.rowEncoding ? new SortedMap(rows) : rows, owner);
       await contents.build();
     },
     digest: canonical && (() => hashOf(stream(canonical))),

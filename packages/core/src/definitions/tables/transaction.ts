@@ -3,7 +3,7 @@ import type { ReadSet } from '../../node/machine/changes.js';
 import { wrongType } from '../../util/check-arguments.js';
 import { Overlay } from './drafts.js';
 import type { Draft } from './drafts.js';
-import type { Build, IndexedRows, Listed, Write } from './indexed-rows.js';
+import type { Build, Listed, RowSource, Write } from './indexed-rows.js';
 import { LostChanges } from './lost-changes.js';
 import { encodeCursor, justAfter } from './positions.js';
 import { rangeOf } from './range.js';
@@ -25,7 +25,7 @@ export const TOO_MANY_USES: string = `a call cannot use db more than ${MAX_USES}
 
 export interface TransactionOptions {
   readonly isCommand: boolean;
-  /** A trial only finds out whether the call would have to wait for an index. */
+  /** A trial stops at an unfinished index, instead of finishing it. */
   readonly isTrial?: boolean;
   /** Without this, `findLostChange` finds nothing. */
   readonly isInspected?: boolean;
@@ -45,7 +45,7 @@ export class Transaction {
   failure: { readonly error: unknown } | undefined;
   /** The build that a trial has run into. */
   neededBuild: Build | undefined;
-  readonly #source: IndexedRows;
+  readonly #source: RowSource;
   readonly #options: TransactionOptions;
   /** In the order of their first use, which decides which of several invalid rows is reported. */
   readonly #drafts: Draft[] = [];
@@ -57,7 +57,7 @@ export class Transaction {
   #uses = 0;
   #hasEnded = false;
 
-  constructor(source: IndexedRows, options: TransactionOptions) {
+  constructor(source: RowSource, options: TransactionOptions) {
     this.#source = source;
     this.#options = options;
     this.#lostChanges = options.isInspected === true ? new LostChanges(source.schema.rows) : undefined;

@@ -154,10 +154,25 @@ export type ReadonlyDatabase<Of extends Tables> = {
 /** The argument of {@link defineTables}. */
 export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous> {
   /**
-   * A positive integer. Start with 1, and never edit a released definition: add the next version, with `previous`. By
-   * default, the cluster switches to it at one log index, once every member has it. After that, you cannot roll back.
+   * A positive integer. Start with 1. With `replicate: 'rows'`, you need the next version, with `previous`, only to migrate rows,
+   * to rename or drop a table, or to change `codec` or `replicate`. Without it, you need one for every edit of a command.
+   *
+   * By default, the cluster switches to a new version at one log index, once every member has it. After that, you cannot roll back.
    */
   readonly version: number;
+  /**
+   * What the log holds. Use `'rows'` for a new application.
+   *
+   * - `'rows'`: only the leader runs a command, and logs the rows that it has changed. A command may use `Date.now()` and random
+   *   values. You can edit commands and alarms, add commands, indexes and tables, and roll back, all without a version. A call takes
+   *   effect once, but may run again after a failover, so a command must not do I/O. Its changes and its result must fit in
+   *   `maxEntryBytes`.
+   * - `'commands'`: every member runs every command, also when it replays its log. Commands must be deterministic, and never be
+   *   edited. This suits commands that change very many rows.
+   *
+   * Default `'commands'`. It is not inherited, so it is required if `previous` has `'rows'`. Changing it needs a new version.
+   */
+  readonly replicate?: 'rows' | 'commands' | undefined;
   /**
    * The released definition that this one replaces. It runs all calls until the switch, and is needed to read older
    * snapshots, backups and log entries. Commands and queries are not inherited, and those that keep their names must
@@ -171,6 +186,7 @@ export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous
    * export const game = defineTables({
    *   version: 2,
    *   previous: v1,
+   *   replicate: 'rows',
    *   tables: { players: table<{ score: number; level: number }>().index('byScore', (player) => [player.score]) },
    *   migrate: { players: (old) => ({ ...old, level: 1 }) },
    *   commands: {
@@ -190,12 +206,12 @@ export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous
    */
   readonly automatic?: boolean | undefined;
   /**
-   * The leader records a hash of the rows that each command has written, and a member logs `results_differ` if its own run
+   * For `replicate: 'commands'`. The leader records a hash of the rows that each command has written, and a member logs `results_differ` if its own run
    * differs, as after an edit without a new version. If true, a member that started after that leader's election stops
    * instead, with its stored data unchanged, so that you can roll back.
    *
-   * Recommended. It requires deterministic commands, and the default codec or {@link structuredCodec}. Defaults to the
-   * setting of `previous`, or else to false.
+   * This can stop a majority, for example if a command is not deterministic. It requires the default codec or
+   * {@link structuredCodec}. Defaults to the setting of `previous`, with a warning if that is true, or else to false.
    */
   readonly stopIfResultsDiffer?: boolean | undefined;
   /**
@@ -213,8 +229,8 @@ export interface TablesDefinition<Of extends Tables, Commands, Queries, Previous
    * ...arguments])`, and its result goes to the caller. A command that throws changes nothing, and the caller gets
    * `RAFT_COMMAND_REJECTED`.
    *
-   * Every member runs every command, so it must be deterministic: pass ids and random values as arguments, read the
-   * time from `this.now`, and do no I/O.
+   * A command must not do I/O. Unless `replicate` is `'rows'`, it must also be deterministic: pass ids and random values as
+   * arguments, and read the time from `this.now`.
    */
   readonly commands: Commands & ThisType<CommandContext>;
   /**

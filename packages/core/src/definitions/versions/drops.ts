@@ -34,7 +34,7 @@ export function tablesLosingRows(before: Model, model: Model, store: Store): str
   return names.filter((name) => !model.schema!.tables.has(name) && hasRow(store.items(), name));
 }
 
-function hasRow(items: Items, table: string): boolean {
+export function hasRow(items: Items, table: string): boolean {
   const prefix = idOf(table, '');
   try {
     for (const item of new SortedPages(items).range(prefix, undefined)) {

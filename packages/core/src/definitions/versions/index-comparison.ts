@@ -101,7 +101,7 @@ export class IndexComparison {
 
   #covers(id: string): boolean {
     if (this.#paths.size === 0) return false;
-    return this.#chain[0]!.schema!.tableOf(id)!.indexes.some(({ path }) => this.#paths.has(path));
+    return this.#chain[0]!.schema!.tableOf(id)?.indexes.some(({ path }) => this.#paths.has(path)) === true;
   }
 
   #giveUp(): void {

@@ -1,4 +1,5 @@
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
+import type { RowLog } from '../../node/machine/row-log.js';
 import { offerTraits } from '../../node/machine/traits.js';
 import { KEEP_CODEC, wrapperError } from '../../node/machine/versions.js';
 import type { Versions } from '../../node/machine/versions.js';
@@ -16,6 +17,7 @@ import { attachAlarms } from '../alarms/scheduler.js';
 import type { Alarms } from '../alarms/scheduler.js';
 import { commandVersionsOfChain, namesOf, versionOf, versionOmittingAlarm } from './chain.js';
 import type { Chain } from './chain.js';
+import { hasRow } from './drops.js';
 import { withHeader } from './snapshot.js';
 import { VersionedState } from './state.js';
 
@@ -37,14 +39,29 @@ export function createVersionedMachine(chain: Chain): object {
     );
   }
 
-  function execute(name: string, args: readonly unknown[], index: LogIndex): unknown {
+  const logsRows = chain.some(({ rowEncoding }) => rowEncoding !== undefined);
+
+  function willApply(index: LogIndex, isRowEntry: boolean): void {
     if (hosts.size === 0)
       throw new InvalidArgumentError(
         `cannot apply commands without a node, which provides the version and the time; a wrapper ${KEEP_CODEC}, and a test can use testStateMachine of @raft/testkit`,
       );
     if (!time.advanceTo(index)) throw wrapperError('must pass on the index of each entry');
-    const { model, store } = state;
     state.willRun();
+    if (isRowEntry !== (state.store.rowLog !== undefined))
+      throw new Error(
+        `version ${state.version} of the definition cannot apply a ${isRowEntry ? 'row entry' : 'command'}`,
+      );
+  }
+
+  function applyRows(entry: readonly unknown[], index: LogIndex): unknown {
+    willApply(index, true);
+    return state.store.rowLog!.apply(entry, index, alarms?.observe);
+  }
+
+  function execute(name: string, args: readonly unknown[], index: LogIndex): unknown {
+    willApply(index, false);
+    const { model, store } = state;
     if (model.schema === undefined) state.willChange(model.isKeyed ? String(args[0]) : '');
     // The command was proposed just before the switch that removed it.
     if (!Object.hasOwn(model.commands, name)) {
@@ -91,6 +108,7 @@ export function createVersionedMachine(chain: Chain): object {
         (name === ALARM ? state.model : model).checkArguments?.(name, args);
       },
       execute,
+      applyRows: logsRows ? applyRows : undefined,
       query,
     }),
     snapshot,
@@ -99,13 +117,15 @@ export function createVersionedMachine(chain: Chain): object {
     ...(chain.some(hasDigest) && { digest: () => state.store.digest?.() ?? bytesOf(snapshot()) }),
   };
   let alarms: Alarms | undefined;
+  const stops = chain.reduce((inherited, { definition }) => definition.stopIfResultsDiffer ?? inherited, false);
   const versions: Versions = {
     known: chain.map(versionOf).filter((version) => version > 0),
     unversionedLatest: chain[0]!.definition.commandVersions?.latest ?? 0,
     commandVersions,
     omittingAlarm: versionOmittingAlarm(chain),
     time,
-    stopsIfResultsDiffer: chain.reduce((stops, { definition }) => definition.stopIfResultsDiffer ?? stops, false),
+    stopsIfResultsDiffer: stops,
+    inheritsStop: stops && latest.definition.stopIfResultsDiffer === undefined && latest.rowEncoding === undefined,
     recordsAllRuns: chain.every(({ recordsRuns, schema }) => recordsRuns === true || schema === undefined),
     toCommandVersion: (version) => version,
     fromCommandVersion: (version) => version,
@@ -121,7 +141,8 @@ export function createVersionedMachine(chain: Chain): object {
       return digest;
     },
     dropCheck: (version) => state.dropCheck(version),
-    switchTo: (version, kind) => state.switchTo(version, kind),
+    switchTo: (version, kind, rows) => state.switchTo(version, kind, rows),
+    rowEncodingOf: (version) => chain.find((model) => versionOf(model) === version)?.rowEncoding,
     attach: (context) => (alarms = attachAlarms(context, state)).stop,
     failingAlarms: () => alarms?.failing() ?? 0,
     rowCounts: () => state.store.rowCounts?.(),
@@ -148,8 +169,19 @@ export function createVersionedMachine(chain: Chain): object {
       ofQuery: (call) => waitOf('queries', call),
     },
     versions,
+    rowLog: logsRows ? rowLogOf(chain, state) : undefined,
   });
   return machine;
+}
+
+function rowLogOf(chain: Chain, state: VersionedState): RowLog {
+  return {
+    tables: [...new Set(chain.flatMap(({ rowEncoding, schema }) => (rowEncoding ? [...schema!.tables.keys()] : [])))],
+    isActive: () => state.version > 0 && state.store.rowLog !== undefined,
+    run: (data, start, context) => state.store.rowLog!.run(data, start, context),
+    discard: () => state.store.rowLog?.discard(),
+    hasRows: (table) => state.model.schema !== undefined && hasRow(state.store.items(), table),
+  };
 }
 
 const hasDigest = ({ definition, format }: Model): boolean =>

@@ -106,8 +106,11 @@ function* rehearseState(model: Model, { key, state }: Item): Slices<unknown> {
 
 /** Reading the state migrates the row. Its new indexes must accept it too. */
 function rehearseRow(model: Model, { key, state }: Item, onPositions: PositionsListener | undefined): unknown {
+  const table = model.schema!.tableOf(key);
+  // Another release defines this table.
+  if (table === undefined) return state;
   try {
-    const positions = model.schema!.positionsOf(model.schema!.tableOf(key)!, key, state as object | undefined);
+    const positions = model.schema!.positionsOf(table, key, state as object | undefined);
     onPositions?.(positions);
     return state;
   } catch (error) {

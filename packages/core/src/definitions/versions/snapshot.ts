@@ -6,15 +6,21 @@ import { joined } from '../../node/snapshots/format/chunks.js';
 //   `\0["\u0000versioned snapshot, format 1",version,time]\n` | the snapshot of that version's store
 //
 // A definition without a `version` writes no header, because members of earlier releases may read its snapshots. Version 0
-// in a header means that the cluster has no state yet.
+// in a header means that the cluster has no state yet. Only a version with `replicate: 'rows'` writes format 2, which adds
+// the kind of its codec after the time.
 
 const MAGIC = '\0["\\u0000versioned snapshot, format ';
-const PREFIX = `${MAGIC}1",`;
+const FIELDS = /^(?:1",(\d+),(-?\d+)|2",(\d+),(-?\d+),"(\w+)")\]\n/;
 const MAX_HEADER_BYTES = 100;
 
 export interface Header {
   readonly version: number;
   readonly time: number;
+  readonly rows: string | undefined;
+}
+
+function textOf({ rows, time, version }: Header): string {
+  return rows === undefined ? `${MAGIC}1",${version},${time}]\n` : `${MAGIC}2",${version},${time},"${rows}"]\n`;
 }
 
 /** Requests the store's first chunk before it yields anything, so that the header and the state are from one index. */
@@ -24,7 +30,7 @@ export async function* withHeader(
 ): AsyncGenerator<Uint8Array> {
   let pending = header();
   for await (const chunk of chunks()) {
-    yield pending ? joined([new TextEncoder().encode(`${PREFIX}${pending.version},${pending.time}]\n`), chunk]) : chunk;
+    yield pending ? joined([new TextEncoder().encode(textOf(pending)), chunk]) : chunk;
     pending = undefined;
   }
 }
@@ -47,11 +53,11 @@ export async function readHeader(
   }
   const text = new TextDecoder().decode(head.subarray(0, MAX_HEADER_BYTES));
   if (!text.startsWith(MAGIC)) return { header: undefined, body: from(0) };
-  const match = text.startsWith(PREFIX) ? /^(\d+),(-?\d+)\]\n/.exec(text.slice(PREFIX.length)) : null;
+  const match = FIELDS.exec(text.slice(MAGIC.length));
   if (match !== null)
     return {
-      header: { version: Number(match[1]), time: Number(match[2]) },
-      body: from(PREFIX.length + match[0].length),
+      header: { version: Number(match[1] ?? match[3]), time: Number(match[2] ?? match[4]), rows: match[5] },
+      body: from(MAGIC.length + match[0].length),
     };
   await drain(rest);
   throw new InvalidArgumentError('cannot restore the snapshot: it has an unknown versioned format; upgrade this node');

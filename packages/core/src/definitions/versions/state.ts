@@ -14,6 +14,21 @@ import { Rehearsal } from './rehearsal.js';
 import { drain, readHeader } from './snapshot.js';
 import type { Header } from './snapshot.js';
 
+const codecs: Readonly<Record<string, string>> = {
+  json: 'no codec',
+  structured: 'codec: structuredCodec()',
+  custom: 'a custom codec',
+};
+
+/** Throws unless the model logs what its version has logged. `rows` comes from a switch entry or a snapshot. */
+function checkReplication(model: Model, rows: string | undefined): void {
+  if (rows === model.rowEncoding) return;
+  const released = rows === undefined ? "replicate: 'commands'" : `replicate: 'rows' and ${codecs[rows] ?? rows}`;
+  throw new InvalidArgumentError(
+    `version ${versionOf(model)} of the definition was released with ${released}; keep that, and add a version to change it`,
+  );
+}
+
 /** The state of a definition with a `version`: which model is active, its store, and the time. */
 export class VersionedState {
   readonly hosts: MachineHosts = new MachineHosts();
@@ -37,7 +52,10 @@ export class VersionedState {
   }
 
   get header(): Header | undefined {
-    return versionOf(this.model) === 0 ? undefined : { version: this.version, time: this.time.now };
+    const { model, time, version } = this;
+    return versionOf(model) === 0
+      ? undefined
+      : { version, time: time.now, rows: version > 0 ? model.rowEncoding : undefined };
   }
 
   get backlogMs(): number {
@@ -60,11 +78,12 @@ export class VersionedState {
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { header, body } = await readHeader(chunks);
-    const { version = 0, time = 0 } = header ?? {};
+    const { version = 0, time = 0, rows } = header ?? {};
     const isUsed = header?.version !== 0;
     const model = isUsed ? this.#find(version) : this.#chain[0];
-    if (model === undefined || !isUsed) await drain(body);
+    if (model === undefined || !isUsed || model.rowEncoding !== rows) await drain(body);
     if (model === undefined) throw this.#lacks('the snapshot has', version);
+    if (isUsed) checkReplication(model, rows);
     const store = this.#open(model);
     if (isUsed) await store.restore(body);
     if (this.store.isBuilding?.() === true) this.store.close();
@@ -74,7 +93,7 @@ export class VersionedState {
     this.#activate(version, model, store);
   }
 
-  switchTo(version: number, kind: SwitchKind | undefined): void {
+  switchTo(version: number, kind: SwitchKind | undefined, rows?: string): void {
     if (version <= this.version) return;
     if (kind === undefined) {
       // The definition without a `version` may have its own command versions.
@@ -85,6 +104,7 @@ export class VersionedState {
     }
     const target = this.#find(version);
     if (target === undefined) throw this.#lacks('the log switches to', version);
+    checkReplication(target, rows);
     if (kind === 'migrate' && this.version !== versionOf(this.model))
       throw this.#lacks('the log migrates', this.version);
     let { model, store } = this;

@@ -1,7 +1,7 @@
 import type { Clock } from '../../clock.js';
 import { decodeConfiguration } from '../../consensus/configuration.js';
 import { timeOf } from '../../consensus/extensions/log-time.js';
-import { switchKindOf } from '../../consensus/extensions/version-switch.js';
+import { switchKindOf, switchRowsOf } from '../../consensus/extensions/version-switch.js';
 import type { SwitchKind } from '../../consensus/extensions/version-switch.js';
 import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
@@ -22,7 +22,7 @@ const MAX_BATCH_BYTES = 1024 * 1024;
 const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
 
 type Machine<Command, Result> = StateMachine<Command, Result, never, unknown> & {
-  upgraded?(version: number, kind?: SwitchKind): void;
+  upgraded?(version: number, kind?: SwitchKind, rows?: string): void;
 };
 
 interface Marker {
@@ -320,7 +320,8 @@ export class Applier<Command, Result> {
     this.#host.time?.endBatch(this.appliedIndex + entries.length);
     if (last?.type === EntryType.configuration) {
       this.#suspect(last.index, last.index);
-      this.#machine.upgraded?.(decodeConfiguration(last.data).commandVersion ?? 0, switchKindOf(last));
+      const version = decodeConfiguration(last.data).commandVersion ?? 0;
+      this.#machine.upgraded?.(version, switchKindOf(last), switchRowsOf(last));
     }
     const marker = last && this.#markerOf(last);
     if (marker !== undefined) {

@@ -7,11 +7,24 @@ export interface CommandNames {
   of(command: unknown): string | undefined;
 }
 
-/** The format of a member's record in {@link Configuration.commandNames}. */
-export const encodeNames = (names: readonly string[]): string => JSON.stringify(names.toSorted());
+/** Earlier releases take a table for a command that is never used. */
+const TABLE = '$table:';
 
-/** Returns undefined for a record in an unknown format, which is then treated like a missing one. */
+/** The format of a member's record in {@link Configuration.commandNames}. It also lists the tables whose rows are logged. */
+export function encodeNames(commands: readonly string[], tables: readonly string[] = []): string {
+  return JSON.stringify([...commands, ...tables.map((table) => TABLE + table)].toSorted());
+}
+
+/** Returns the commands, or undefined for a record in an unknown format, which is then treated like a missing one. */
 export function decodeNames(record: string): readonly string[] | undefined {
+  return parse(record)?.filter((name) => !name.startsWith(TABLE));
+}
+
+export function decodeTables(record: string): readonly string[] {
+  return (parse(record) ?? []).filter((name) => name.startsWith(TABLE)).map((name) => name.slice(TABLE.length));
+}
+
+function parse(record: string): readonly string[] | undefined {
   try {
     const names: unknown = JSON.parse(record);
     return Array.isArray(names) ? names.map(String) : undefined;

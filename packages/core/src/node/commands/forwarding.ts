@@ -34,7 +34,7 @@ const MIN_BYTES_PER_MS = 64;
 /** The commands that one proposal contributes to a message: `count` of them, from its `next`. */
 export interface ForwardedPart {
   readonly proposal: Proposal;
-  readonly count: number;
+  count: number;
   /** The bytes that count toward `maxInflightBytes`. */
   bytes: number;
   /** Set once the commands have failed, so that a late response does not apply to them. */
@@ -210,13 +210,41 @@ export class Forwarding {
    * Removes and returns the parts that a response refers to, in send order. Returns an empty list if the response is
    * stale or does not match a request from this node.
    */
-  take({ id, term, accepted }: ProposeResponse, now: number): readonly ForwardedPart[] {
+  take({ id, term, accepted, count }: ProposeResponse, now: number): readonly ForwardedPart[] {
     const message = this.#messages.get(id);
     // Only the leader of the term in which the commands were sent can have appended any.
     if (message === undefined || (accepted > 0 && message.term !== term)) return [];
+    const isPartial =
+      count > 0 && accepted === count && count < message.parts.reduce((sum, part) => sum + part.count, 0);
+    if (isPartial) return this.#takeFirst(message, count, now);
     if (message.isUnfinished) this.#heldUntil = now;
     this.#setResponseTimeout(2 * (now - message.sentAt));
     return this.#remove(message);
+  }
+
+  /** Handles a response for only the first commands (`runner/forwarded-queue.ts`). The rest becomes a message with the next ID. */
+  #takeFirst(message: ForwardedMessage, count: number, now: number): readonly ForwardedPart[] {
+    const taken: ForwardedPart[] = [];
+    for (let left = count; left > 0;) {
+      const part = message.parts[0]!;
+      const accepted = Math.min(left, part.count);
+      taken.push({ ...part, count: accepted });
+      left -= accepted;
+      part.count -= accepted;
+      if (part.count === 0) this.#releaseBytes(message, message.parts.shift()!);
+      if (part.isDropped) continue;
+      message.count -= accepted;
+      part.proposal.forwarded = part.count;
+      if (part.count === 0) this.#inflight.delete(part.proposal);
+    }
+    this.#messages.delete(message.id);
+    message.id += count;
+    if (message.count > 0) this.#messages.set(message.id, message);
+    // The leader is working through the messages in order, so none is lost, and later calls must keep waiting.
+    for (const each of this.#messages.values())
+      if (Number.isFinite(each.lostAt)) each.lostAt = Math.max(each.lostAt, now + this.#responseTimeoutMs);
+    if (this.#heldUntil !== undefined) this.#heldUntil = now + MAX_HOLD_DELAYS * this.#options.retryDelayMs;
+    return taken;
   }
 
   /**

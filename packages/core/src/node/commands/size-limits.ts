@@ -5,7 +5,7 @@ import type { Raft } from '../../consensus/raft.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { AppendEntries, ForwardedCommand, Message, Propose } from '../../messages.js';
 import type { SendLimits, Transport } from '../../transport.js';
-import type { GroupId, NodeId } from '../../types.js';
+import type { EntryType, GroupId, NodeId } from '../../types.js';
 import type { ProposalQueue } from './proposal-queue.js';
 
 type LimitedTransport = Pick<Transport, 'sendLimits' | 'isConnecting'>;
@@ -88,6 +88,11 @@ export class SizeLimits {
       tooLarge: this.#validate(raft, command, position + 1),
     }));
     return { ...message, commands };
+  }
+
+  /** Describes the limit that would keep the leader from replicating its next entry, if that had this size. */
+  validateNext(raft: Raft, type: EntryType, bytes: number): string | undefined {
+    return bytes <= this.#commonBytes ? undefined : this.#validate(raft, { type, data: new Uint8Array(bytes) }, 1);
   }
 
   /** Whether the message holds a single entry, which the transport drops for its size. */

@@ -12,6 +12,8 @@ export interface MachineHost {
   paused(ms: number): void;
   /** The switch to `version` has removed a table that still had rows. */
   rowsDropped?(table: string, version: number): void;
+  /** The state has rows of a table that only another release defines. */
+  tableUnknown?(table: string): void;
   /** Only the first message for each table or index is logged. */
   indexFailed?(subject: string, message: string): void;
   /** A command has changed an object that `set` had already copied or replaced, so this row lacks the change. */

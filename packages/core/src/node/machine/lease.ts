@@ -23,9 +23,9 @@ export type LeasedMachine<Command = never, Result = unknown, Query = never, Answ
 > &
   Pick<
     MachineLease<Command, Result, Query, Answer>,
-    'acquire' | 'digestSource' | 'receipts' | 'stateIndex' | 'traits'
+    'acquire' | 'digestSource' | 'inContext' | 'receipts' | 'stateIndex' | 'traits'
   > & {
-    upgraded?(version: number, kind?: SwitchKind): void;
+    upgraded?(version: number, kind?: SwitchKind, rows?: string): void;
   };
 
 /** Tracks how the nodes of one group in this process have used a state machine. */
@@ -155,14 +155,15 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   /** Takes the version of any applied configuration, and passes it on only if it is higher than the last one. */
-  get upgraded(): ((version: number, kind?: SwitchKind) => void) | undefined {
+  get upgraded(): ((version: number, kind?: SwitchKind, rows?: string) => void) | undefined {
     const { versions } = this.traits;
     if (this.#machine.upgraded === undefined && versions === undefined) return undefined;
-    return (version, kind) => {
+    return (version, kind, rows) => {
       if (version <= this.#version) return;
       this.#version = version;
       this.#usage.isChanged = true;
-      if (versions !== undefined) this.inContext(() => versions.switchTo(versions.fromCommandVersion(version), kind));
+      if (versions !== undefined)
+        this.inContext(() => versions.switchTo(versions.fromCommandVersion(version), kind, rows));
       onRejection(
         this.inContext(() => this.#machine.upgraded?.(version)),
         (error) => this.onFailure('upgrading the state machine failed', error),

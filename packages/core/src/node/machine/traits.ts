@@ -5,6 +5,7 @@ import type { Attachment } from './attachment.js';
 import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
+import type { RowLog } from './row-log.js';
 import type { IndexWaits } from '../commands/index-waits.js';
 import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
@@ -40,6 +41,8 @@ export interface MachineTraits {
   readonly indexWaits?: IndexWaits | undefined;
   /** Present for a definition with a `version`. */
   readonly versions?: Versions | undefined;
+  /** Present if any of those versions has `replicate: 'rows'`. */
+  readonly rowLog?: RowLog | undefined;
   /** Methods of `StateMachine` that were put in a definition, where they have no effect. */
   readonly ignoredMethods?: readonly string[] | undefined;
   /** The protections that a wrapper has removed. */
@@ -91,6 +94,7 @@ export function offerTraits(
   const traitsFor = (outer: object): MachineTraits => {
     if (offered.versions !== undefined) checkVersionedWrapper(outer);
     const keeps = (name: string): boolean => methodOf(outer, name) === methodOf(original, name);
+    if (offered.rowLog !== undefined) checkRowsWrapper(outer, original);
     const traits: MachineTraits = {
       ...offered,
       identity: machine,
@@ -116,6 +120,15 @@ function checkVersionedWrapper(outer: StateMachineCodecs & { readonly appliedInd
   if (offerOf(Object(outer.codec)) === undefined) throw wrapperError(KEEP_CODEC);
   // Such a state machine would not see the switches and times that precede its index.
   if (outer.appliedIndex !== undefined) throw wrapperError('cannot have appliedIndex');
+}
+
+/** Both methods get row entries instead of commands, so a check on commands would silently end, and a conversion would fail. */
+function checkRowsWrapper(outer: StateMachineCodecs, original: StateMachineCodecs): void {
+  const keepsDecode = methodOf(outer.codec!, 'decode') === methodOf(original.codec!, 'decode');
+  if (keepsDecode && methodOf(outer, 'apply') === methodOf(original, 'apply')) return;
+  throw wrapperError(
+    `and replicate: 'rows' cannot replace ${keepsDecode ? 'apply' : 'codec.decode'}, because it would get rows instead of commands; wrap the functions in commands instead`,
+  );
 }
 
 /** For this project's own wrappers, which know what they preserve, and go straight to a node. */

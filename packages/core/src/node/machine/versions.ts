@@ -5,6 +5,7 @@ import type { AttachContext, CommandVersions } from '../../state-machine.js';
 import type { NodeStatus } from '../api.js';
 import type { ReceiptTraits } from '../receipts/receipts.js';
 import type { LogTime } from './log-time.js';
+import type { RowEncoding } from './row-log.js';
 
 /**
  * How a node drives a definition with a `version`. This is a trait, and not `upgraded` and `attach`, because a wrapper may
@@ -46,8 +47,10 @@ export interface Versions extends ReceiptTraits {
    * has a row. `digestMigration` includes this check, and `rehearse` does not. A definition from an earlier release lacks it.
    */
   dropCheck?(version: number): (() => void) | undefined;
-  /** Called with the version of each applied configuration. `kind` is set if the entry is a switch. */
-  switchTo(version: number, kind: SwitchKind | undefined): void;
+  /** Called with the version of each applied configuration. `kind` is set for a switch, and `rows` is its leader's `rowEncodingOf`. */
+  switchTo(version: number, kind: SwitchKind | undefined, rows?: string): void;
+  /** Returns undefined for a version that logs commands. A definition from an earlier release lacks it. */
+  rowEncodingOf?(version: number): RowEncoding | undefined;
   /** Starts the alarms, and returns the function that stops them. */
   attach(context: AlarmContext): () => void;
   /** The number of alarms whose last attempt on this leader has failed. */

@@ -65,6 +65,12 @@ export class MachineWarnings implements MachineHost {
         `A definition ignores ${ignoredMethods.join(' and ')}. Add methods with spread syntax, as in { ...machine, ${ignoredMethods.join(', ')} }.`,
       );
     if (problems.length > 0) this.#unprotected(problems.join(' '));
+    if (versions?.inheritsStop === true && this.#isNew('inherited stop'))
+      this.#options.logger(
+        'warn',
+        'the latest version of the state machine inherits stopIfResultsDiffer from previous, so removing previous would silently turn it off; set stopIfResultsDiffer in the latest version too',
+        { event: 'option_inherited' },
+      );
     if (versions?.omittingAlarm === undefined || !this.#isNew('alarm')) return;
     this.#options.logger(
       'warn',
@@ -108,6 +114,15 @@ export class MachineWarnings implements MachineHost {
       'warn',
       `the switch to version ${version} has deleted the rows of the table ${table}, because migrate.${table} is 'drop'; if they had to be moved first, restore a backup with a release that uses 'dropIfEmpty'`,
       { event: 'rows_dropped' },
+    );
+  }
+
+  tableUnknown(table: string): void {
+    if (!this.#isNew(`table ${table}`)) return;
+    this.#options.logger(
+      'warn',
+      `this release does not define the table ${table}, so it only keeps its rows; that is expected during a deploy and after a rollback, but to rename or drop a table, add a version`,
+      { event: 'table_unknown', table },
     );
   }
 

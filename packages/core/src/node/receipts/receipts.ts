@@ -23,10 +23,12 @@ const MAX_SNAPSHOT_WAIT_MS = 4 * INTERVAL_MS;
 
 const SEE = 'see docs/library/edited-commands.md';
 
-/** What a definition tells the node about its receipts. One from an earlier release lacks both fields. */
+/** What a definition tells the node about its receipts. One from an earlier release lacks these fields. */
 export interface ReceiptTraits {
   /** See `TablesDefinition.stopIfResultsDiffer`. */
   readonly stopsIfResultsDiffer?: boolean;
+  /** Whether that is true only because of `previous`, although the latest version needs it too. */
+  readonly inheritsStop?: boolean;
   /** Whether every version with tables reports its commands to `MachineHost.receipts`. */
   readonly recordsAllRuns?: boolean;
 }

@@ -137,12 +137,20 @@ export class SessionTable {
     this.#isInBatch = false;
   }
 
-  /** Processes an entry that the state machine applied before a restart. Its result is lost. */
-  replay(entry: Entry): void {
+  /** Returns an independent copy of the sessions, without their results. */
+  fork(): SessionTable {
+    const fork = this.emptied();
+    for (const session of this.sessions()) fork.add(session.copy());
+    return fork;
+  }
+
+  /** Like `begin`, for an entry whose result is unknown, such as one that the state machine applied before a restart. */
+  replay(entry: Entry): Uint8Array | undefined {
     const steps: Step[] = [];
-    this.begin(entry, steps);
+    const command = this.begin(entry, steps);
     for (const step of steps) if (typeof step === 'number') this.#results.forget(step);
     this.endBatch();
+    return command;
   }
 
   #beginCommand(index: LogIndex, { id, sequence, firstUnacknowledged }: SessionCommand, steps: Step[]): Verdict {

@@ -131,6 +131,7 @@ export class Switcher {
         .filter(([id, version]) => !supportsVersion(version ?? 0, needed) || this.#preparation?.awaited.has(id))
         .map(([id]) => id),
       isHeld: isHeld(options, versions),
+      ...(versions.rowEncodingOf?.(active) !== undefined && { replicate: 'rows' }),
       ...(error !== undefined && { error }),
       ...(failingAlarms > 0 && { failingAlarms }),
     };
@@ -198,7 +199,7 @@ export class Switcher {
       if (!isApplied) return;
     }
     awaited.clear();
-    raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now);
+    raft.appendSwitch(versions.isUsed() ? 'migrate' : 'initial', now, versions.rowEncodingOf?.(version));
   }
 
   #run(preparation: Preparation, work: Promise<unknown>): void {

@@ -1,0 +1,103 @@
+import type { LogIndex } from '../../types.js';
+import { idOf, keyOf } from '../keyed/row-ids.js';
+import { SortedMap } from '../keyed/sorted-map.js';
+import type { Build, IndexedRows, Listed, RowSource, Write } from './indexed-rows.js';
+import type { Range } from './range.js';
+import type { IndexSchema, Schema, TableSchema } from './schema.js';
+
+/**
+ * The rows as they will be at the end of the leader's log: the applied rows, overlaid with the writes of the later entries. Only
+ * commands read through this. Queries, subscriptions, snapshots and checks use the applied rows, which it never changes, so
+ * dropping it is all that a lost entry needs.
+ */
+export class PendingRows implements RowSource {
+  readonly schema: Schema;
+  readonly #applied: IndexedRows;
+  /** The last write to each row. */
+  readonly #byId = new Map<string, Write>();
+  readonly #byEntry = new Map<LogIndex, readonly Write[]>();
+  /** The same writes by position, in each order that a command has listed. */
+  readonly #orders = new Map<TableSchema | IndexSchema, SortedMap<Write>>();
+
+  constructor(applied: IndexedRows) {
+    this.schema = applied.schema;
+    this.#applied = applied;
+  }
+
+  add(index: LogIndex, writes: readonly Write[]): void {
+    if (writes.length > 0) this.#byEntry.set(index, writes);
+    for (const write of writes) {
+      if (this.#orders.size > 0) this.#reorder(write.table, this.#byId.get(write.id), write);
+      this.#byId.set(write.id, write);
+    }
+  }
+
+  /** Call this once the applied rows have the writes of the entry. */
+  remove(index: LogIndex): void {
+    for (const write of this.#byEntry.get(index) ?? []) {
+      // A later entry has written the row again.
+      if (this.#byId.get(write.id) !== write) continue;
+      if (this.#orders.size > 0) this.#reorder(write.table, write, undefined);
+      this.#byId.delete(write.id);
+    }
+    this.#byEntry.delete(index);
+  }
+
+  /** Whether the row comes from a row entry, and not from a snapshot or a migration. */
+  isLogged(id: string): boolean {
+    return this.#byId.has(id) || this.#applied.rows.isOwn(id);
+  }
+
+  get(table: TableSchema, id: string, usedKeys: number): object | undefined {
+    const write = this.#byId.get(id);
+    return write === undefined ? this.#applied.get(table, id, usedKeys) : write.row;
+  }
+
+  list(table: TableSchema, range: Range, isSkipped: (key: string) => boolean): Listed[] {
+    const { high, index, limit, low, reverse } = range;
+    const found = this.#applied.list(table, range, (key) => this.#byId.has(idOf(table.name, key)) || isSkipped(key));
+    const applied = found.length;
+    for (const { key: position, state: write } of this.#orderOf(table, index).range(low, high, reverse)) {
+      const { id, row } = write;
+      if (!isSkipped(keyOf(id)) && found.push({ position, id, row: { key: id, state: row } }) > applied + limit) break;
+    }
+    if (found.length === applied) return found;
+    return found.toSorted((a, b) => (a.position < b.position === reverse ? 1 : -1)).slice(0, limit + 1);
+  }
+
+  buildOf(table: TableSchema, index: IndexSchema | undefined): Build | undefined {
+    return this.#applied.buildOf(table, index);
+  }
+
+  finish(build: Build): void {
+    this.#applied.finish(build);
+  }
+
+  #orderOf(table: TableSchema, index: IndexSchema | undefined): SortedMap<Write> {
+    const known = this.#orders.get(index ?? table);
+    if (known !== undefined) return known;
+    const order = new SortedMap<Write>();
+    for (const write of this.#byId.values()) if (write.table === table) move(order, index, undefined, write);
+    // Only now, so that a command that overflows the stack in here leaves no incomplete order.
+    this.#orders.set(index ?? table, order);
+    return order;
+  }
+
+  #reorder(table: TableSchema, from: Write | undefined, to: Write | undefined): void {
+    for (const index of [undefined, ...table.indexes]) {
+      const order = this.#orders.get(index ?? table);
+      if (order !== undefined) move(order, index, from, to);
+    }
+  }
+}
+
+function move(order: SortedMap<Write>, index: IndexSchema | undefined, from?: Write, to?: Write): void {
+  const [before, after] = [positionOf(index, from), positionOf(index, to)];
+  if (before !== undefined) order.delete(before);
+  if (after !== undefined) order.put(after, to!);
+}
+
+function positionOf(index: IndexSchema | undefined, write: Write | undefined): string | undefined {
+  if (write?.row === undefined) return undefined;
+  return index === undefined ? write.id : write.positions[write.table.indexes.indexOf(index)];
+}

@@ -1,0 +1,109 @@
+import { InvalidArgumentError } from '../../errors.js';
+import type { RowEncoding } from '../../node/machine/row-log.js';
+import { deepEqual } from '../../serializer/deep-equal.js';
+import { allocateShared } from '../../util/shared-memory.js';
+import { describeThrown } from '../../util/thrown.js';
+import { ROWS } from '../calls.js';
+import type { Format } from '../format.js';
+import type { LoggedRejection } from './rejections.js';
+import { needsMarks } from './rows.js';
+
+// "Row entries, format 1" take the place of a command, inside the usual session header and in the definition's codec:
+//
+//   ["$rows", call, distance, reply, id, change, id, change, ...]
+//
+//   call       [name, ...arguments], or only the name if that has more than 256 bytes. It is only for people and tools.
+//   distance   how many indexes earlier the previous row entry is, or 0 if the leader has not seen it
+//   reply      what the caller gets, or 0 if that would be empty
+//   id         table/key
+//   change     see `row-changes.ts`; or [checksum, change], which requires the old row's encoding to have this CRC-32
+//
+// An entry that its session skips is only ["$rows"]. A tool can rebuild the rows from a snapshot and these entries, without the
+// application's code.
+
+export interface Reply extends Partial<LoggedRejection> {
+  readonly result?: unknown;
+  /** The id of the row whose alarm has run. */
+  readonly alarm?: unknown;
+}
+
+export type RowEntry = readonly [name: string, call: unknown, distance: number, reply: Reply | 0, ...writes: unknown[]];
+export const FIRST_WRITE = 4;
+
+const MAX_CALL_BYTES = 256;
+const BRACKET = 0x5b;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+/** Allocating a buffer takes longer than encoding a small entry. */
+const scratch = new Uint8Array(16 * 1024);
+
+/** A command on its way to becoming a row entry. */
+export class LoggedCall {
+  readonly #format: Format;
+  readonly #data: Uint8Array;
+  readonly #start: number;
+  /** The command as plain JSON, which the entry can include as it is. */
+  #text: string | undefined;
+  name = '';
+
+  /** The command begins at `start`. The entry keeps the bytes before it. */
+  constructor(format: Format, data: Uint8Array, start: number) {
+    this.#format = format;
+    this.#data = data;
+    this.#start = start;
+  }
+
+  /** Sets `name`, and returns the arguments. */
+  decode(encoding: RowEncoding): unknown[] {
+    const bytes = this.#data.subarray(this.#start);
+    const isPlain = encoding === 'json' && bytes.length <= MAX_CALL_BYTES && bytes[0] === BRACKET;
+    const text = isPlain ? decoder.decode(bytes) : undefined;
+    const call = (text === undefined ? this.#format.decode(bytes) : JSON.parse(text)) as unknown[];
+    this.name = String(call[0]);
+    this.#text = text;
+    return call.slice(1);
+  }
+
+  /** `fields` is the part of the entry after the call. */
+  toEntry(fields: readonly unknown[]): Uint8Array {
+    if (this.#text === undefined || needsMarks(fields))
+      return this.#withPrefix(this.#format.encode([ROWS, this.#copy(), ...fields], 'entry'));
+    const text = `["${ROWS}",${this.#text},${JSON.stringify(fields).slice(1)}`;
+    if (3 * text.length > scratch.length) return this.#withPrefix(encoder.encode(text));
+    return this.#withPrefix(scratch.subarray(0, encoder.encodeInto(text, scratch).written));
+  }
+
+  toSkippedEntry(): Uint8Array {
+    return this.#withPrefix(this.#format.encode([ROWS], 'entry'));
+  }
+
+  /** Decodes the call again, because the command may have changed its arguments. */
+  #copy(): unknown {
+    const bytes = this.#data.subarray(this.#start);
+    try {
+      if (bytes.length <= MAX_CALL_BYTES) return this.#format.copy(this.#format.decode(bytes), 'call');
+    } catch {
+      // The call is malformed, or a caller with the next version's codec has sent a value that this one cannot encode.
+    }
+    return this.name.slice(0, MAX_CALL_BYTES);
+  }
+
+  #withPrefix(entry: Uint8Array): Uint8Array {
+    const all = allocateShared(this.#start + entry.length);
+    for (let at = 0; at < this.#start; at++) all[at] = this.#data[at]!;
+    all.set(entry, this.#start);
+    return all;
+  }
+}
+
+/** Throws unless a custom codec can hold the entry of a rejection. Otherwise, a leader could find itself with nothing to append. */
+export function checkEntryCodec(format: Format): void {
+  const sample = [ROWS, 'name', 1, { error: 'message' }, 'table/key', []];
+  try {
+    if (!deepEqual(format.copy(sample, 'entry'), sample)) throw new Error('it decodes another value');
+  } catch (error) {
+    throw new InvalidArgumentError(
+      `replicate: 'rows' needs a codec that preserves any JSON value, such as ${JSON.stringify(sample)}: ${describeThrown(error)}`,
+    );
+  }
+}

@@ -1,0 +1,36 @@
+import type { LogIndex } from '../../types.js';
+
+/** The kind of codec with which a version logs rows. All members must read a row alike, so a version cannot change it. */
+export type RowEncoding = 'json' | 'structured' | 'custom';
+
+/**
+ * How the leader runs a command of `replicate: 'rows'` before it appends it (`node/runner`). The log, and therefore `apply`,
+ * gets a row entry instead of the command.
+ */
+export interface RowLog {
+  /** The tables of all versions that log rows. */
+  readonly tables: readonly string[];
+  /** Whether the active version logs rows. Only then may `run` be called. */
+  isActive(): boolean;
+  /**
+   * Runs the command that begins at `start` in `data`, on the applied rows and the writes of all runs since the last `discard`.
+   * Returns `data` with a row entry in place of the command, which the caller must append.
+   *
+   * If the command lists an unfinished index, the run has no effect, and the result is a promise for the end of the build.
+   */
+  run(data: Uint8Array, start: number, context: RunContext): Uint8Array | Promise<void>;
+  /** Forgets the writes that have not been applied. */
+  discard(): void;
+  /** Whether the applied state has a row of this table, even if this release does not define it. */
+  hasRows(table: string): boolean;
+}
+
+export interface RunContext {
+  /** The index that the entry will have, and the log's time at that index. */
+  readonly index: LogIndex;
+  readonly now: number;
+  /** The command's session will skip this entry, so the command must not run. */
+  readonly isSkipped: boolean;
+  /** Describes the limit that a result of `run` with this length would exceed, if any. */
+  validateSize(bytes: number): string | undefined;
+}
