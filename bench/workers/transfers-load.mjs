@@ -64,7 +64,10 @@ async function openPostgres(address) {
 
 const bank = await (postgres === undefined ? openCluster() : openPostgres(postgres));
 
+let transfers = 0;
+
 function transfer() {
+  transfers++;
   const from = Math.floor(Math.random() * accounts);
   return bank.transfer(from, (from + 1 + Math.floor(Math.random() * (accounts - 1))) % accounts);
 }
@@ -73,6 +76,7 @@ function transfer() {
 const commands = {
   /** @param {import('../harness/cluster.mjs').Load} load */
   run: (load) => runClosedLoop(load, transfer),
+  transfers: () => transfers,
   isBalanced: async () => (await bank.total()) === accounts * balance,
 };
 

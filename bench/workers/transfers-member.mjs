@@ -3,8 +3,8 @@ import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { defineBank } from './bank.mjs';
 
-/** @type {{ checkout: string, id: string, peers: Record<string, string>, directory: string }} */
-const { checkout, id, peers, directory } = JSON.parse(process.argv[2]);
+/** @type {{ checkout: string, id: string, peers: Record<string, string>, directory: string, bank: import('./bank.mjs').BankOptions }} */
+const { checkout, id, peers, directory, bank } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
 const core = await importFrom('@raft/core', checkout);
 const { nodeService } = await importFrom('@raft/service', checkout);
@@ -16,7 +16,11 @@ await core.startNode({
   bootstrap: peers,
   transport: tcpTransport,
   storage: fileStorage({ directory }),
-  stateMachine: defineBank(core)(),
+  stateMachine: defineBank(core, bank)(),
   service: nodeService,
 });
-serve({});
+
+/** @typedef {typeof commands} Commands */
+const commands = { cpuMicros: () => process.cpuUsage().user + process.cpuUsage().system };
+
+serve(commands);

@@ -6,7 +6,8 @@ const short = '--rounds 1 --seconds 0.3 --warm-up-calls 100 --accounts 2500 --ca
 const options = { timeout: 600_000 };
 
 test('the transfers benchmark keeps the total balance', options, async () => {
-  expect(await runBenchmark('transfers', short)).toMatchObject([1, 60].map((callers) => ({ system: 'this', callers })));
+  const expected = [1, 60].flatMap((callers) => ['this', 'rows'].map((system) => ({ system, callers })));
+  expect(await runBenchmark('transfers', short)).toMatchObject(expected);
 });
 
 test('the transfers benchmark runs replicated PostgreSQL', options, async ({ skip }) => {
