@@ -63,7 +63,8 @@ interface CallTarget<Commands> {
   /** Rejects a call before it is encoded. */
   checkCall(kind: CallKind, name: string, args: readonly unknown[]): void;
   execute(name: string, args: readonly unknown[], index: LogIndex): unknown;
-  /** Present if the log may have row entries. */
+  /** These two are present if the log may have row entries. */
+  readonly decode?: ((bytes: Uint8Array) => unknown) | undefined;
   readonly applyRows?: ((entry: readonly unknown[], index: LogIndex) => unknown) | undefined;
   query(name: string, args: readonly unknown[]): unknown;
 }
@@ -73,7 +74,7 @@ export function dispatchCalls<Commands, Queries>(
   format: Format,
   calls: CallTarget<Commands>,
 ): Omit<FunctionsStateMachine<Commands, Queries>, 'snapshot' | 'restore'> {
-  const { applyRows, commands, queries, commandVersions, trimsArguments = false } = calls;
+  const { applyRows, commands, queries, commandVersions, decode, trimsArguments = false } = calls;
   // Many commands return nothing, and every member encodes that for the session. A custom codec still sees each result.
   const noResult = format.text && format.encode({}, 'result');
   return {
@@ -87,7 +88,7 @@ export function dispatchCalls<Commands, Queries>(
         if (trimsArguments) trim(args);
         return format.encode([name, ...args], `the command ${String(name)}`);
       },
-      decode: (bytes) => format.decode(bytes) as FunctionCall<Commands>,
+      decode: (bytes) => (decode === undefined ? format.decode(bytes) : decode(bytes)) as FunctionCall<Commands>,
     },
     resultCodec: {
       encode(result) {

@@ -109,6 +109,8 @@ export interface Store {
 }
 
 export interface StoreRowLog extends Pick<RowLog, 'discard' | 'run'> {
+  /** Takes the place of the codec's `decode`. The result may be a stand-in that only `apply` can read. */
+  decode(bytes: Uint8Array): unknown;
   /** Stores the rows of a decoded row entry, and returns the command's result. */
   apply(entry: readonly unknown[], index: LogIndex, observeAlarm: ObserveAlarm | undefined): unknown;
 }

@@ -2,7 +2,9 @@ import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from 
 import type { RunContext } from '../../node/machine/row-log.js';
 import { crc32 } from '../../node/snapshots/format/crc32.js';
 import type { LogIndex } from '../../types.js';
+import { isBytes } from '../../util/realms.js';
 import { ALARM } from '../alarms/command.js';
+import { ROWS } from '../calls.js';
 import { nameOf } from '../keyed/row-ids.js';
 import type { Model, ObserveAlarm, StoreRowLog } from '../model.js';
 import type { IndexedRows, RowSource, Write } from './indexed-rows.js';
@@ -11,7 +13,7 @@ import { fromLogged, shortened, toLogged } from './rejections.js';
 import type { LoggedRejection } from './rejections.js';
 import { applyChange, isPatch, PatchMismatchError, whole } from './row-changes.js';
 import { changeOf } from './row-diff.js';
-import { FIRST_WRITE, LoggedCall } from './row-entries.js';
+import { FIRST_WRITE, isRowEntry, LoggedCall } from './row-entries.js';
 import type { Reply, RowEntry } from './row-entries.js';
 import type { Outcome } from './second-run.js';
 
@@ -23,39 +25,61 @@ export type RunCommand = (
   context: RunContext,
 ) => Outcome | Promise<void>;
 
+/** What the leader has computed for an entry. This is a class for the same reason as `Proposal`. */
+class OwnEntry {
+  readonly index: LogIndex;
+  readonly distance: number;
+  readonly reply: Reply | 0;
+  readonly writes: readonly Write[];
+  /** Where a rejection was thrown. */
+  readonly stack: unknown;
+  next: OwnEntry | undefined;
+
+  constructor(index: LogIndex, distance: number, reply: Reply | 0, writes: readonly Write[], stack: unknown) {
+    this.index = index;
+    this.distance = distance;
+    this.reply = reply;
+    this.writes = writes;
+    this.stack = stack;
+  }
+}
+
 /** `replicate: 'rows'`: the leader turns each command into a row entry (`row-entries.ts`), and every member applies that entry. */
 export class LoggedRows implements StoreRowLog {
   readonly #model: Model;
   readonly #contents: () => IndexedRows;
   readonly #runCommand: RunCommand;
+  /** Whether a row is certain to equal its decoded encoding. The objects of a custom codec may hide their data. */
+  readonly #isExact: boolean;
   #pending: PendingRows | undefined;
-  /** Where the rejections in this leader's unapplied entries were thrown. */
-  readonly #stacks = new Map<LogIndex, string>();
-  /** The last row entry that has been applied, and the last that this leader has appended. A snapshot records neither. */
+  /** The ends of a list of the entries that this leader has appended, but not applied. */
+  #firstOwn: OwnEntry | undefined;
+  #lastOwn: OwnEntry | undefined;
+  /** The last row entry that has been applied. A snapshot does not record it. */
   #lastApplied: LogIndex | undefined;
-  #lastAppended: LogIndex | undefined;
 
   constructor(model: Model, contents: () => IndexedRows, runCommand: RunCommand) {
     this.#model = model;
     this.#contents = contents;
     this.#runCommand = runCommand;
+    this.#isExact = model.rowEncoding !== 'custom';
   }
 
   // On the leader
 
   discard(): void {
-    this.#pending = this.#lastAppended = undefined;
-    this.#stacks.clear();
+    this.#pending = this.#firstOwn = this.#lastOwn = undefined;
   }
 
   run(data: Uint8Array, start: number, context: RunContext): Uint8Array | Promise<void> {
     const { commands, format, rowEncoding } = this.#model;
+    const { index } = context;
     const call = new LoggedCall(format, data, start);
     if (context.isSkipped) return call.toSkippedEntry();
     const pending = (this.#pending ??= new PendingRows(this.#contents()));
-    const distance = context.index - (this.#lastAppended ?? this.#lastApplied ?? context.index);
+    const distance = index - (this.#lastOwn?.index ?? this.#lastApplied ?? index);
     let alarm: Reply | undefined;
-    let entry: Uint8Array;
+    let rejection: CommandRejectedError;
     try {
       const args = call.decode(rowEncoding!);
       if (!Object.hasOwn(commands, call.name))
@@ -64,16 +88,37 @@ export class LoggedRows implements StoreRowLog {
       const outcome = this.#runCommand(pending, call.name, args, context);
       if (outcome instanceof Promise) return outcome;
       const { result, writes } = outcome;
-      if (result instanceof CommandRejectedError) entry = this.#rejectionEntry(call, distance, result, alarm, context);
-      else {
-        entry = this.#entry(call, [distance, result === undefined ? (alarm ?? 0) : { result }], writes, context);
-        pending.add(context.index, writes);
+      if (!(result instanceof CommandRejectedError)) {
+        const reply = result === undefined ? (alarm ?? 0) : { result };
+        const entry = this.#entry(call, [distance, reply], writes, context);
+        pending.add(writes);
+        this.#appended(new OwnEntry(index, distance, reply, writes, undefined));
+        return entry;
       }
+      rejection = result;
     } catch (error) {
-      entry = this.#rejectionEntry(call, distance, new CommandRejectedError(error), alarm, context);
+      rejection = new CommandRejectedError(error);
     }
-    this.#lastAppended = context.index;
-    return entry;
+    // A rejection may depend on uncommitted rows, so the caller must not get it before its entry is committed.
+    const logged = toLogged(rejection, format);
+    const fits = context.validateSize(call.toEntry([distance, { ...logged, ...alarm }]).length) === undefined;
+    const reply = fits ? { ...logged, ...alarm } : shortened(logged);
+    this.#appended(new OwnEntry(index, distance, reply, [], Object(rejection.cause).stack));
+    return call.toEntry([distance, reply]);
+  }
+
+  #appended(entry: OwnEntry): void {
+    if (this.#lastOwn === undefined) this.#firstOwn = entry;
+    else this.#lastOwn.next = entry;
+    this.#lastOwn = entry;
+  }
+
+  #removeFirst(entry: OwnEntry): void {
+    this.#pending!.remove(entry.writes);
+    this.#firstOwn = entry.next;
+    if (entry.next === undefined) this.#lastOwn = undefined;
+    // An entry in the old generation of the heap would keep all later ones alive.
+    entry.next = undefined;
   }
 
   /**
@@ -96,9 +141,7 @@ export class LoggedRows implements StoreRowLog {
     const { rowEncoding } = this.#model;
     const fields = head.slice();
     for (const { id, row, stored } of writes) {
-      // The objects of a custom codec may hide their data.
-      let change =
-        stored && row && rowEncoding !== 'custom' ? changeOf(stored, row, rowEncoding === 'json') : whole(row);
+      let change = stored && row && this.#isExact ? changeOf(stored, row, rowEncoding === 'json') : whole(row);
       if (isPatch(change) && !this.#pending!.isLogged(id))
         change = usesChecksums ? [this.#checksumOf(stored!), change] : whole(row);
       fields.push(id, change);
@@ -106,41 +149,38 @@ export class LoggedRows implements StoreRowLog {
     return fields;
   }
 
-  /** A rejection may depend on uncommitted rows, so the caller must not get it before its entry is committed. */
-  #rejectionEntry(
-    call: LoggedCall,
-    distance: number,
-    rejection: CommandRejectedError,
-    alarm: Reply | undefined,
-    context: RunContext,
-  ): Uint8Array {
-    const stack: unknown = Object(rejection.cause).stack;
-    if (typeof stack === 'string') this.#stacks.set(context.index, stack);
-    const logged = toLogged(rejection, this.#model.format);
-    const entry = call.toEntry([distance, { ...logged, ...alarm }]);
-    return context.validateSize(entry.length) === undefined ? entry : call.toEntry([distance, shortened(logged)]);
-  }
-
   // On every member
 
-  apply(entry: readonly unknown[], index: LogIndex, observeAlarm: ObserveAlarm | undefined): unknown {
-    const [, , distance, reply] = entry as RowEntry;
+  decode(bytes: Uint8Array): unknown {
+    // Decoding would be most of the leader's cost of applying its own entries.
+    return this.#firstOwn !== undefined && this.#isExact && isRowEntry(bytes)
+      ? [ROWS, bytes]
+      : this.#model.format.decode(bytes);
+  }
+
+  apply(given: readonly unknown[], index: LogIndex, observeAlarm: ObserveAlarm | undefined): unknown {
+    const own = this.#firstOwn?.index === index ? this.#firstOwn : undefined;
+    const isComputed = own !== undefined && this.#isExact;
+    const entry = isComputed
+      ? undefined
+      : ((isBytes(given[1]) ? this.#model.format.decode(given[1]) : given) as RowEntry);
+    const distance = entry === undefined ? own!.distance : entry[2];
+    const reply = entry === undefined ? own!.reply : entry[3];
     const last = this.#lastApplied;
     // Only an internal error can cause this. Storing the rows anyway would silently lose or duplicate a write.
     if (reply === undefined || (distance !== 0 && last !== undefined && index - distance !== last))
       throw new Error('the leader has computed these rows from another state than the one that precedes them');
-    if (reply === 0 || reply.alarm === undefined || observeAlarm === undefined) this.#store(entry);
-    else observeAlarm(reply.alarm, () => this.#store(entry));
+    if (reply === 0 || reply.alarm === undefined || observeAlarm === undefined) this.#store(entry, own);
+    else observeAlarm(reply.alarm, () => this.#store(entry, own));
     this.#lastApplied = index;
-    this.#pending?.remove(index);
-    if (reply === 0 || reply.error === undefined) return reply === 0 ? undefined : reply.result;
-    const stack = this.#stacks.get(index);
-    this.#stacks.delete(index);
-    return fromLogged(reply as LoggedRejection, stack);
+    if (own !== undefined) this.#removeFirst(own);
+    if (reply === 0) return undefined;
+    return reply.error === undefined ? reply.result : fromLogged(reply as LoggedRejection, own?.stack);
   }
 
-  #store(entry: readonly unknown[]): void {
+  #store(entry: RowEntry | undefined, own: OwnEntry | undefined): void {
     const contents = this.#contents();
+    if (entry === undefined) return own!.writes.forEach((write) => contents.write(write));
     for (let at = FIRST_WRITE; at < entry.length; at += 2) {
       const id = entry[at] as string;
       const stored = contents.rows.get(id)?.state;

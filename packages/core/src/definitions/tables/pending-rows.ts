@@ -1,4 +1,3 @@
-import type { LogIndex } from '../../types.js';
 import { idOf, keyOf } from '../keyed/row-ids.js';
 import { SortedMap } from '../keyed/sorted-map.js';
 import type { Build, IndexedRows, Listed, RowSource, Write } from './indexed-rows.js';
@@ -15,7 +14,6 @@ export class PendingRows implements RowSource {
   readonly #applied: IndexedRows;
   /** The last write to each row. */
   readonly #byId = new Map<string, Write>();
-  readonly #byEntry = new Map<LogIndex, readonly Write[]>();
   /** The same writes by position, in each order that a command has listed. */
   readonly #orders = new Map<TableSchema | IndexSchema, SortedMap<Write>>();
 
@@ -24,23 +22,21 @@ export class PendingRows implements RowSource {
     this.#applied = applied;
   }
 
-  add(index: LogIndex, writes: readonly Write[]): void {
-    if (writes.length > 0) this.#byEntry.set(index, writes);
+  add(writes: readonly Write[]): void {
     for (const write of writes) {
       if (this.#orders.size > 0) this.#reorder(write.table, this.#byId.get(write.id), write);
       this.#byId.set(write.id, write);
     }
   }
 
-  /** Call this once the applied rows have the writes of the entry. */
-  remove(index: LogIndex): void {
-    for (const write of this.#byEntry.get(index) ?? []) {
+  /** Call this once the applied rows have these writes. */
+  remove(writes: readonly Write[]): void {
+    for (const write of writes) {
       // A later entry has written the row again.
       if (this.#byId.get(write.id) !== write) continue;
       if (this.#orders.size > 0) this.#reorder(write.table, write, undefined);
       this.#byId.delete(write.id);
     }
-    this.#byEntry.delete(index);
   }
 
   /** Whether the row comes from a row entry, and not from a snapshot or a migration. */

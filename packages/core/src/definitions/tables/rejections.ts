@@ -54,10 +54,10 @@ export function shortened({ code, error }: LoggedRejection): LoggedRejection {
 }
 
 /** Only the leader has the `stack` of the thrown value. */
-export function fromLogged({ code, error, fields }: LoggedRejection, stack: string | undefined): CommandRejectedError {
+export function fromLogged({ code, error, fields }: LoggedRejection, stack: unknown): CommandRejectedError {
   const cause = new (builtIn.find(({ name }) => name === fields?.['name']) ?? Error)(error);
   const { name = cause.name, ...others } = fields ?? {};
   Object.assign(cause, others, name !== cause.name && { name }, code !== undefined && { code });
-  cause.stack = stack ?? `${String(name)}: ${error}`;
+  cause.stack = typeof stack === 'string' ? stack : `${String(name)}: ${error}`;
   return keepCode(new CommandRejectedError(cause), cause);
 }

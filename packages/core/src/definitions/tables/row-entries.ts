@@ -1,12 +1,12 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { RowEncoding } from '../../node/machine/row-log.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
+import { JsonWriter } from '../../serializer/json-writer.js';
 import { allocateShared } from '../../util/shared-memory.js';
 import { describeThrown } from '../../util/thrown.js';
 import { ROWS } from '../calls.js';
 import type { Format } from '../format.js';
 import type { LoggedRejection } from './rejections.js';
-import { needsMarks } from './rows.js';
 
 // "Row entries, format 1" take the place of a command, inside the usual session header and in the definition's codec:
 //
@@ -31,19 +31,25 @@ export type RowEntry = readonly [name: string, call: unknown, distance: number, 
 export const FIRST_WRITE = 4;
 
 const MAX_CALL_BYTES = 256;
+const PREFIX = `["${ROWS}",`;
 const BRACKET = 0x5b;
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-/** Allocating a buffer takes longer than encoding a small entry. */
-const scratch = new Uint8Array(16 * 1024);
+const MAX_PLAIN_BYTES = 16 * 1024;
+let writer: JsonWriter | undefined;
+
+/** Recognizes a row entry of a built-in codec without decoding it. A document with marks has one byte before its JSON. */
+export function isRowEntry(bytes: Uint8Array): boolean {
+  const start = bytes[0] === BRACKET ? 0 : 1;
+  for (let at = 0; at < PREFIX.length; at++) if (bytes[start + at] !== PREFIX.charCodeAt(at)) return false;
+  return true;
+}
 
 /** A command on its way to becoming a row entry. */
 export class LoggedCall {
   readonly #format: Format;
   readonly #data: Uint8Array;
   readonly #start: number;
-  /** The command as plain JSON, which the entry can include as it is. */
-  #text: string | undefined;
+  /** Whether the command is short and plain JSON, which the entry can include as it is. */
+  #isPlain = false;
   name = '';
 
   /** The command begins at `start`. The entry keeps the bytes before it. */
@@ -56,21 +62,30 @@ export class LoggedCall {
   /** Sets `name`, and returns the arguments. */
   decode(encoding: RowEncoding): unknown[] {
     const bytes = this.#data.subarray(this.#start);
-    const isPlain = encoding === 'json' && bytes.length <= MAX_CALL_BYTES && bytes[0] === BRACKET;
-    const text = isPlain ? decoder.decode(bytes) : undefined;
-    const call = (text === undefined ? this.#format.decode(bytes) : JSON.parse(text)) as unknown[];
+    const call = this.#format.decode(bytes) as unknown[];
     this.name = String(call[0]);
-    this.#text = text;
+    this.#isPlain = encoding === 'json' && bytes.length <= MAX_CALL_BYTES && bytes[0] === BRACKET;
     return call.slice(1);
   }
 
   /** `fields` is the part of the entry after the call. */
   toEntry(fields: readonly unknown[]): Uint8Array {
-    if (this.#text === undefined || needsMarks(fields))
-      return this.#withPrefix(this.#format.encode([ROWS, this.#copy(), ...fields], 'entry'));
-    const text = `["${ROWS}",${this.#text},${JSON.stringify(fields).slice(1)}`;
-    if (3 * text.length > scratch.length) return this.#withPrefix(encoder.encode(text));
-    return this.#withPrefix(scratch.subarray(0, encoder.encodeInto(text, scratch).written));
+    const plain = this.#isPlain ? this.#toPlainEntry(fields) : undefined;
+    return this.#withPrefix(plain ?? this.#format.encode([ROWS, this.#copy(), ...fields], 'entry'));
+  }
+
+  /** The leader limits a cluster's throughput, and the codec would take a quarter of its time for a small command. */
+  #toPlainEntry(fields: readonly unknown[]): Uint8Array | undefined {
+    const json = (writer ??= new JsonWriter(MAX_PLAIN_BYTES));
+    json.reset();
+    json.ascii(PREFIX);
+    json.bytes(this.#data, this.#start, this.#data.length);
+    for (const field of fields) {
+      json.ascii(',');
+      json.value(field);
+    }
+    json.ascii(']');
+    return json.finish();
   }
 
   toSkippedEntry(): Uint8Array {

@@ -52,7 +52,7 @@ export function rowFormatOf(format: Format, isJson: boolean): RowFormat {
 }
 
 /** Whether `JSON.stringify` would differ from the codec. A stored row has passed all other checks of the codec. */
-export function needsMarks(value: unknown): boolean {
+function needsMarks(value: unknown): boolean {
   if (typeof value === 'string') return value[0] === MARK;
   if (typeof value === 'number') return !Number.isFinite(value) || Object.is(value, -0);
   if (!isObject(value)) return typeof value !== 'boolean' && value !== null;

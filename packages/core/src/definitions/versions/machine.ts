@@ -108,7 +108,10 @@ export function createVersionedMachine(chain: Chain): object {
         (name === ALARM ? state.model : model).checkArguments?.(name, args);
       },
       execute,
-      applyRows: logsRows ? applyRows : undefined,
+      ...(logsRows && {
+        applyRows,
+        decode: (bytes: Uint8Array) => (state.store.rowLog ?? latest.format).decode(bytes),
+      }),
       query,
     }),
     snapshot,
