@@ -22,6 +22,8 @@ export const boundNames = [
   'fullDisks',
   // The transport tells a follower that its leader has disconnected, whether or not that is true.
   'disconnects',
+  // A node reports a slow run of a command, which makes it tolerate a silent leader.
+  'slowRuns',
   // Single messages that are lost. In addition, any set of nodes may be unreachable during any event.
   'losses',
   // A message or a disk operation is overtaken by any number of later steps. Infinity allows every order.

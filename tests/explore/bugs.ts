@@ -141,6 +141,12 @@ export const bugs = {
     replace: ' || isRecent(state, isLeaderLost ? promisedAt : leaderContactAt)',
     with: '',
   },
+  'the tolerance for a slow leader replaces a promise': {
+    violates: 'one lease holder',
+    file: 'election.ts',
+    replace: 'if (state.now < silenceToleratedUntil(state)) return true;',
+    with: 'if (state.slowRun !== undefined) return state.now < silenceToleratedUntil(state);',
+  },
   'a closed connection releases a voter from its promise': {
     violates: 'one lease holder',
     file: 'election.ts',

@@ -133,6 +133,13 @@ const disconnect: Event = {
   run: ({ now, raft }) => raft.peerDown(raft.leaderId!, now),
 };
 
+/** Any node may have had one as an earlier leader. It is short, so that the tolerance ends before a promise does. */
+const slowRun: Event = {
+  label: 'has run a slow command',
+  bound: 'slowRuns',
+  run: ({ now, raft }) => raft.ranSlowly(CLOCK_STEP_MS / 4, now),
+};
+
 /** The events that the search may start on any one server, except for reads. */
 export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
   const membership = changes.map((change): Event => ({
@@ -159,6 +166,7 @@ export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
     lostDisk,
     fullDisk,
     disconnect,
+    slowRun,
   ];
   return all.filter(({ bound = 'fullDisks' }) => bounds[bound] !== undefined);
 }

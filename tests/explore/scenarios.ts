@@ -190,6 +190,12 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { clockSteps: 4, timeouts: 2, losses: 1 },
     bug: 'a voter forgets its promise to the leader',
   },
+  'lease-slow-run': {
+    voters,
+    bounds: { clockSteps: 3, slowRuns: 1, heartbeats: 1, timeouts: 1 },
+    deep: { slowRuns: 2, disconnects: 1 },
+    bug: 'the tolerance for a slow leader replaces a promise',
+  },
   'lease-transfer': {
     voters,
     bounds: { clockSteps: 2, transfers: 1, heartbeats: 1, delays: 1 },
