@@ -1,0 +1,205 @@
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { createNode, structuredCodec, table } from '../../../src/index.js';
+import type { StateMachine } from '../../../src/index.js';
+import { traitsOf } from '../../../src/internal.js';
+import { keysOf } from '../support.js';
+import type { Db, Row } from '../support.js';
+import { add, count, rows, startRows } from './support.js';
+
+const withTables = (...names: string[]) => ({ tables: Object.fromEntries(names.map((name) => [name, table()])) });
+const custom = () => ({
+  encode: (value: unknown) => new TextEncoder().encode(JSON.stringify(value)),
+  decode: (bytes: Uint8Array) => JSON.parse(new TextDecoder().decode(bytes)),
+});
+
+test("a member uses its own indexes, and only the leader's can reject a row", async () => {
+  const t = await startRows();
+  const [old, [id]] = [t.leader(), t.followers()];
+  const b = table<Row>().index('byName', ({ name }) => [name.toLowerCase()]);
+  await t.restart(id, rows({ tables: { a: table(), b } }));
+  await t.propose(old, (db) => [{ name: 'Z' }, {}, { name: 'a' }].forEach((row, n) => db.b.set(`k${n}`, row)));
+  expect(await t.read(id, (db) => keysOf(db.b.list({ index: 'byName', limit: 9 })))).toEqual(['k2', 'k0']);
+  expect(await t.readAll((db) => db.b.get('k1'))).toEqual([{}, {}, {}]);
+  expect(t.logged('index_failed').map((line) => line.id)).toEqual([id]);
+  await t.lead(id);
+  await expect(t.propose(old, (db) => db.b.set('k3', {}))).rejects.toThrow('cannot add b["k3"] to the index byName');
+});
+
+describe('a table that a release lacks', () => {
+  const [before, after] = [rows(withTables('a')), rows(withTables('a', 'b'))];
+  const keep = (db: Db) => void db.b.set('x', { n: 1, text: 'unchanged' });
+
+  test('keeps its rows through changes, snapshots, a rollback and a migration', async () => {
+    const t = await startRows(before);
+    await t.restart('1', after);
+    await t.lead('1');
+    await t.propose('1', keep);
+    await t.propose('1', (db) => db.b.get('x').n++);
+    await t.expectHealthy();
+    expect(
+      t
+        .logged('table_unknown')
+        .map(({ id }) => id)
+        .sort(),
+    ).toEqual(['2', '3']);
+    await t.deploy(before);
+    const v2 = (...names: string[]) =>
+      rows({ version: 2, previous: before, migrate: { a: (row: Row) => row }, ...withTables(...names) });
+    await t.deploy(v2('a'));
+    expect(t.node('1').status().stateMachineVersion?.active).toBe(2);
+    await t.deploy(v2('a', 'b'));
+    expect(await t.readAll((db) => db.b.get('x'))).toEqual(Array(3).fill({ n: 2, text: 'unchanged' }));
+    expect(t.node('2').status().tables).toContainEqual({ name: 'b', rows: 1 });
+    await t.expectHealthy();
+  });
+
+  test('prevents a switch to a version that logs commands, whose snapshots could not hold it', async () => {
+    const t = await startRows(after, ['1']);
+    await t.propose('1', keep);
+    const next = rows({ version: 2, previous: before, replicate: 'commands', ...withTables('a') });
+    await expect(t.restart('1', next)).rejects.toThrow('cannot migrate the table b to version 2: it has rows');
+  });
+
+  test.each([
+    ['a sole voter after a crash', ['1'], { isCrash: true }],
+    ['a sole voter after a clean stop', ['1'], {}],
+    ['a follower', ['1', '2', '3'], {}],
+    ['an empty member', ['1', '2', '3'], { isWiped: true }],
+  ])('stops %s each time if its release also adds a table', async (_, ids, how) => {
+    const t = await startRows(after, ids);
+    await t.propose('1', keep);
+    for (const start of [1, 2]) {
+      await t.restart('1', rows(withTables('a', 'renamed')), start === 1 ? how : {});
+      expect(t.logged('node_failed')).toHaveLength(start);
+    }
+    expect(t.errors().at(-1)).toContain('removes the table b, which has rows, and adds the table renamed');
+    await t.restart('1', after);
+    expect(await t.read('1', (db) => db.b.get('x').n)).toBe(1);
+  });
+
+  test('may be replaced while it is empty, and after a version has dropped it', async () => {
+    const t = await startRows(after, ['1']);
+    const renamed = rows(withTables('a', 'ab'));
+    await t.restart('1', renamed);
+    await t.propose('1', (db) => void db.ab.set('x', {}));
+    await t.restart('1', rows({ version: 2, previous: renamed, migrate: { ab: 'drop' }, ...withTables('a') }));
+    await t.restart('1', rows({ version: 2, ...withTables('a', 'b') }));
+    expect(await t.propose('1', add)).toBe(1);
+    expect(t.errors()).toEqual([]);
+  });
+});
+
+describe('a version', () => {
+  const edits = [
+    [{}, { replicate: 'commands' }, "replicate: 'rows' and no codec"],
+    [{ replicate: 'commands' }, {}, "replicate: 'commands'"],
+    [{}, { codec: structuredCodec() }, "replicate: 'rows' and no codec"],
+    [{ codec: structuredCodec() }, { codec: custom() }, "replicate: 'rows' and codec: structuredCodec()"],
+  ] as const;
+
+  describe.each(['log', 'snapshot'])('in the %s', (where) => {
+    test.each(edits)('refuses a release with another mode or codec (%#)', async (released, edited, message) => {
+      const t = await startRows(rows(released), ['1']);
+      for (const _ of [1, 2]) await t.propose('1', add);
+      if (where === 'snapshot') await t.run(t.node('1').snapshot());
+      await expect(t.restart('1', rows(edited), { isCrash: true })).rejects.toThrow(
+        `version 1 of the definition was released with ${message}; keep that, and add a version`,
+      );
+      await t.restart('1', rows(released));
+      expect(await t.read('1', count)).toBe(2);
+    });
+  });
+
+  test('never inherits replicate', () => {
+    expect(() => rows({ version: 2, previous: rows(), replicate: undefined })).toThrow('set replicate in this version');
+    expect(() => rows({ replicate: 'row' })).toThrow(/replicate.*'rows' or 'commands'/);
+  });
+
+  test('with a custom codec logs whole rows, and needs a codec that can hold an entry', async () => {
+    const t = await startRows(rows({ codec: custom() }));
+    await t.propose('1', (db) => void db.a.set('n', { n: 0, text: 'unchanged' }));
+    expect(await t.propose('2', add)).toBe(1);
+    expect(t.entries().at(-1).slice(3)).toEqual([{ result: 1 }, 'a/n', [{ n: 1, text: 'unchanged' }]]);
+    await t.expectHealthy();
+    const lossy = { ...custom(), decode: () => [] };
+    expect(() => rows({ codec: lossy })).toThrow('needs a codec that preserves any JSON value');
+  });
+});
+
+describe('a member that replays a switch with an edited migrate', () => {
+  const previous = rows();
+  const v2 = (by: number) => rows({ version: 2, previous, migrate: { b: (row: Row) => ({ ...row, by }) } });
+
+  async function startEdited(text: string) {
+    const t = await startRows(previous, undefined, {
+      maxEntryBytes: 3000,
+      snapshotThresholdEntries: 0,
+      snapshotThresholdBytes: 0,
+    });
+    await t.propose('1', (db) => void db.b.set('x', { n: 0, text }));
+    await t.propose('1', (db) => void (db.b.get('x').text += text));
+    await t.deploy(v2(1));
+    await t.restart('3', v2(2), { isCrash: true });
+    return t;
+  }
+
+  test('is reported by the automatic check', async () => {
+    const t = await startEdited('short');
+    await t.clock.until(() => t.errors().length > 0, 'the check runs', 600_000);
+    expect(t.errors()[0]).toMatch(/differ/);
+  });
+
+  test.each(['a migration', 'a snapshot'])('gets the whole row when the leader has it from %s', async (origin) => {
+    const t = await startEdited('short');
+    if (origin === 'a snapshot') await t.run(t.node('1').snapshot()).then(() => t.restart('1', v2(1)));
+    await t.lead('1');
+    for (const _ of [1, 2]) await t.propose('1', (db) => void db.b.get('x').n++);
+    expect(
+      t
+        .entries()
+        .slice(-2)
+        .map((entry) => entry[5]),
+    ).toEqual([[{ n: 1, text: 'shortshort', by: 1 }], { n: 2 }]);
+    expect(await t.readAll((db) => db.b.get('x').by)).toEqual([1, 1, 1]);
+  });
+
+  test('stops at a patch of a row that is too large to log whole', async () => {
+    const t = await startEdited('x'.repeat(2000));
+    await t.lead('1');
+    await t.propose('1', (db) => void db.b.get('x').n++);
+    await t.clock.advance(500);
+    expect(t.logged('node_failed')).toMatchObject([{ id: '3', message: expect.stringContaining('edited migrate') }]);
+    expect(await t.read('2', (db) => db.b.get('x').n)).toBe(1);
+  });
+});
+
+test('a wrapper may replace query, but not apply or the decoding of commands', () => {
+  const machine = rows()() as StateMachine<unknown>;
+  const nodeOf = (own: object) => () => createNode({ stateMachine: { ...machine, ...own } } as never);
+  expect(nodeOf({ apply: (entries: never) => machine.apply(entries) })).toThrow('cannot replace apply');
+  expect(nodeOf({ codec: { ...machine.codec, decode: () => [] } })).toThrow('cannot replace codec.decode');
+  expect(traitsOf({ ...machine, query() {} }).rowLog).toBeDefined();
+});
+
+describe('stopIfResultsDiffer', () => {
+  const first = () => rows({ replicate: 'commands', stopIfResultsDiffer: true });
+
+  test.each([
+    [{ replicate: 'commands' }, 1],
+    [{ replicate: 'commands', stopIfResultsDiffer: true }, 0],
+    [{ replicate: 'commands', stopIfResultsDiffer: false }, 0],
+    [{}, 0],
+  ])('warns if a version that needs it only inherits it: %o', async (own, warnings) => {
+    const t = await startRows(rows({ version: 2, previous: first(), ...own }), ['1']);
+    expect(t.logged('option_inherited')).toHaveLength(warnings);
+  });
+
+  test('warns if no version logs commands', () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    rows({ version: 2, previous: first(), stopIfResultsDiffer: true });
+    expect(warn).not.toHaveBeenCalled();
+    rows({ stopIfResultsDiffer: true });
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('ignoring stopIfResultsDiffer'));
+  });
+});

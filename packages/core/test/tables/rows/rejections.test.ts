@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import { CommandRejectedError, EntryType } from '../../../src/index.js';
+import { watch } from '../../node/support/outcome.js';
+import type { Db, Row } from '../support.js';
+import { add, count, rows, startRows } from './support.js';
+
+const caught = (call: Promise<unknown>): Promise<Row> => call.catch((error: unknown) => error);
+
+test('a rejection that depends on a lost write never reaches its caller', async () => {
+  const t = await startRows();
+  const leader = t.leader();
+  const sell = (db: Db) => {
+    if (add(db) > 1) throw new Error('sold out');
+  };
+  t.network.isolate(leader);
+  const calls = [watch(t.call(leader, sell)), watch(t.call(leader, sell))];
+  await t.clock.advance(3000);
+  expect(calls.map(({ end }) => end)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
+  expect(t.entries(leader).at(-1).slice(3)).toEqual([{ error: 'sold out' }]);
+});
+
+test('a rejected command changes nothing, also for the commands right behind it', async () => {
+  const t = await startRows(rows(), undefined, { maxEntryBytes: 2000 });
+  const calls = [
+    (db: Db) => {
+      add(db);
+      throw new Error('no');
+    },
+    (db: Db) => db.b.set('large', { n: add(db), text: 'x'.repeat(2000) }) && undefined,
+    (db: Db) => (add(db), 'x'.repeat(2000)),
+    add,
+  ].map((code) => caught(t.call(t.leader(), code)));
+  const tooLarge = {
+    code: 'RAFT_COMMAND_REJECTED',
+    message: expect.stringMatching(/too large.*maxEntryBytes is 2000/),
+  };
+  expect(await t.run(Promise.all(calls))).toMatchObject([{ message: 'no' }, tooLarge, tooLarge, 1]);
+  expect(await t.readAll(count)).toEqual([1, 1, 1]);
+});
+
+test('callers on all members get the same error, with its name, code and fields', async () => {
+  class FundsError extends Error {
+    override name = 'FundsError';
+    code = 'FUNDS';
+    missing = { cents: 5 };
+    socket = () => {};
+  }
+  const t = await startRows();
+  for (const id of ['1', '2', '3']) {
+    const error = await caught(
+      t.propose(id, function pay() {
+        throw new FundsError('too little');
+      }),
+    );
+    expect(error).toBeInstanceOf(CommandRejectedError);
+    expect(error.cause.constructor).toBe(Error);
+    expect([error.message, error.cause.message]).toEqual(['too little', 'too little']);
+    expect({ ...error.cause }).toStrictEqual({ name: 'FundsError', code: 'FUNDS', missing: { cents: 5 } });
+    expect(error.cause.stack.includes('pay')).toBe(id === t.leader());
+    expect((await caught(t.propose(id, (db) => db.a.get('none').n))).cause).toBeInstanceOf(TypeError);
+  }
+});
+
+test.each([
+  ['a string', 'plain', { message: 'plain' }],
+  ['an object', { code: 7, message: 'odd', cause: 1 }, { message: 'odd', cause: { code: 7, cause: 1 } }],
+  ['null', null, { message: expect.stringContaining('null') }],
+  ['a long message', Object.assign(new Error('x'.repeat(9000)), { code: 'C' }), { cause: { code: 'C' } }],
+  ['a large field', Object.assign(new Error('short'), { rows: 'x'.repeat(9000) }), { message: 'short' }],
+])('a command may throw %s', async (_, thrown, expected) => {
+  const t = await startRows(rows(), undefined, { maxEntryBytes: 2000 });
+  const error = await caught(
+    t.propose(t.followers()[0], () => {
+      throw thrown;
+    }),
+  );
+  expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', ...expected });
+  expect(JSON.stringify(t.entries().at(-1)).length).toBeLessThan(2000);
+});
+
+test('a leader that lacks a forwarded command rejects it, and nobody stops', async () => {
+  const t = await startRows();
+  const [leader, [from]] = [t.leader(), t.followers()];
+  const { term } = t.node(leader).status();
+  const commands = ['["gone"]', '["$rows","run",0,0,"a/n",[{"n":7}]]', '{', '5'].map((text) => ({
+    type: EntryType.command,
+    data: new TextEncoder().encode(text),
+  }));
+  t.cluster.transport(from).send('default', [{ type: 'propose', from, to: leader, term, id: 1, commands }]);
+  await t.clock.advance(200);
+  expect(t.entries().map((entry) => [entry.length, typeof entry[3].error])).toEqual(Array(4).fill([4, 'string']));
+  expect(t.entries()[0][3].error).toBe("the leader's release does not define the command gone");
+  expect(await t.readAll(count)).toEqual([0, 0, 0]);
+  await expect(t.node(from).propose(['$rows'])).rejects.toThrow('unknown function $rows');
+});
