@@ -41,7 +41,7 @@ export async function run(values, directory) {
   console.error('warming up');
   await Promise.all(systems.map(({ call }) => warmUp(values, (load) => call('run', load))));
 
-  /** @type {({ system: string, callers: number, cpuMicros?: number } & import('./harness/cluster.mjs').LoadResult)[]} */
+  /** @type {({ system: string, callers: number, cpuMicros: number | undefined } & import('./harness/cluster.mjs').LoadResult)[]} */
   const results = [];
   const { seconds } = values;
   for (const callers of values.callers) {

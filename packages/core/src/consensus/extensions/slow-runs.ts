@@ -1,4 +1,5 @@
 import type { RaftState } from '../state.js';
+import type { SlowRun } from './state.js';
 
 // A leader that runs a command before it appends it (`node/runner`) sends no heartbeats meanwhile. If that deposes it, the
 // caller or the alarm tries the next leader, which is just as slow, and so on forever.
@@ -11,11 +12,6 @@ import type { RaftState } from '../state.js';
 const MARGIN = 2;
 /** In maximum election timeouts: how long a member remembers a run, and the longest silence that it tolerates. */
 const MEMORY = 60;
-
-export interface SlowRun {
-  readonly endedAt: number;
-  readonly toleratedMs: number;
-}
 
 /** The run has ended at `state.now`, so the next step does not mistake it for a pause. */
 export function recordSlowRun(state: RaftState, ms: number): void {

@@ -86,3 +86,9 @@ export interface Founding {
   rounds: number;
   notice: 'silence' | 'cluster' | 'mismatch' | undefined;
 }
+
+/** See `slow-runs.ts`. */
+export interface SlowRun {
+  readonly endedAt: number;
+  readonly toleratedMs: number;
+}

@@ -48,7 +48,9 @@ describe('a table that a release lacks', () => {
     await t.deploy(v2('a'));
     expect(t.node('1').status().stateMachineVersion?.active).toBe(2);
     await t.deploy(v2('a', 'b'));
-    expect(await t.readAll((db) => db.b.get('x'))).toEqual(Array(3).fill({ n: 2, text: 'unchanged' }));
+    expect(await t.readAll((db) => db.b.get('x'))).toEqual(
+      Array.from({ length: 3 }, () => ({ n: 2, text: 'unchanged' })),
+    );
     expect(t.node('2').status().tables).toContainEqual({ name: 'b', rows: 1 });
     await t.expectHealthy();
   });

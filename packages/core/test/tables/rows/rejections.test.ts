@@ -71,6 +71,7 @@ test.each([
   const t = await startRows(rows(), undefined, { maxEntryBytes: 2000 });
   const error = await caught(
     t.propose(t.followers()[0], () => {
+      // oxlint-disable-next-line typescript/only-throw-error -- a command may throw anything.
       throw thrown;
     }),
   );
@@ -88,7 +89,9 @@ test('a leader that lacks a forwarded command rejects it, and nobody stops', asy
   }));
   t.cluster.transport(from).send('default', [{ type: 'propose', from, to: leader, term, id: 1, commands }]);
   await t.clock.advance(200);
-  expect(t.entries().map((entry) => [entry.length, typeof entry[3].error])).toEqual(Array(4).fill([4, 'string']));
+  expect(t.entries().map((entry) => [entry.length, typeof entry[3].error])).toEqual(
+    Array.from({ length: 4 }, () => [4, 'string']),
+  );
   expect(t.entries()[0][3].error).toBe("the leader's release does not define the command gone");
   expect(await t.readAll(count)).toEqual([0, 0, 0]);
   await expect(t.node(from).propose(['$rows'])).rejects.toThrow('unknown function $rows');

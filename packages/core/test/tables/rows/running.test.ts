@@ -35,7 +35,7 @@ test('this.now is the time of the log, and an alarm runs once', async () => {
   const due = Math.floor(1.8e12 + t.clock.now()) + 500;
   expect(await t.run(t.node(t.leader()).propose(['plan']))).toBe(due);
   await t.clock.advance(2000);
-  expect(await t.readAll((db) => db.a.get('x'))).toEqual(Array(3).fill({ ranAt: due, runs: 1 }));
+  expect(await t.readAll((db) => db.a.get('x'))).toEqual(Array.from({ length: 3 }, () => ({ ranAt: due, runs: 1 })));
 });
 
 describe('a command runs only if it will be appended', () => {
