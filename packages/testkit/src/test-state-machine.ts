@@ -1,7 +1,8 @@
 import { CommandRejectedError, InvalidArgumentError } from '@raft/core';
 import type { ArgumentsOf, Clock, FunctionResult, FunctionsStateMachine, StateMachine } from '@raft/core';
-import { checkInteger, checkType, realTime } from '@raft/core/internal';
-import { hostVersions, printingHost, switchToLatest } from './hosting.js';
+import { checkInteger, checkType, realTime, traitsOf } from '@raft/core/internal';
+import { hostVersions, printingHost, runAsLeader, switchToLatest } from './hosting.js';
+import type { RowLog } from './hosting.js';
 import { EventQueue } from './simulator/shared/event-queue.js';
 
 /** A definition that runs on virtual time, without a cluster. Await each call before you make the next. */
@@ -34,7 +35,8 @@ export interface TestStateMachineOptions {
 
 /**
  * Runs the result of `defineStateMachine`, `defineObjects` or `defineTables` in a test. It has no real timers, so it
- * needs no cleanup. It runs each table command twice, and prints a warning if the outcomes differ or a change is lost.
+ * needs no cleanup. It prints a warning if a table command loses a change. With `replicate: 'rows'`, it rejects changes above the
+ * default `maxEntryBytes`. Otherwise, it runs each table command twice, and prints a warning if the outcomes differ.
  *
  * @example
  * ```ts
@@ -58,6 +60,7 @@ export function testStateMachine<Commands, Queries>(
 class Run {
   readonly #machine: StateMachine<unknown>;
   readonly #versions: ReturnType<typeof hostVersions>;
+  readonly #rows: RowLog | undefined;
   readonly #events = new EventQueue();
   /** Without `wallNow`, alarms sleep until their deadline instead of watching for a jump of the clock. */
   readonly #clock: Clock = {
@@ -73,6 +76,7 @@ class Run {
     this.#events.now = now;
     this.#machine = definition() as StateMachine<unknown>;
     this.#versions = hostVersions(this.#machine, this.#clock, printingHost(this.#machine, this.#clock));
+    this.#rows = traitsOf(this.#machine).rowLog;
   }
 
   get now(): number {
@@ -85,7 +89,12 @@ class Run {
 
   async propose(call: unknown): Promise<unknown> {
     const { codec } = this.#machine;
-    const command = codec!.decode(codec!.encode(call));
+    const bytes = codec!.encode(call);
+    const rows = this.#rows?.isActive() === true ? this.#rows : undefined;
+    const logged = rows === undefined ? bytes : runAsLeader(rows, bytes, this.#index + 1, this.now);
+    // The command lists an index that an upgrade is still building.
+    if (logged instanceof Promise) return logged.then(() => this.propose(call));
+    const command = codec!.decode(logged);
     const index = ++this.#index;
     this.#isUsed = true;
     this.#versions?.time.record(index, this.now);

@@ -19,6 +19,8 @@ export interface Fixture {
   readonly commands: readonly unknown[];
   readonly queries: readonly unknown[];
   readonly checkRejections: boolean | undefined;
+  /** Whether `entries` hold the rows from one run of each command, instead of the commands. */
+  logsRows(): boolean;
 }
 
 export interface StateMachineCase {
@@ -183,17 +185,23 @@ export const cases: readonly StateMachineCase[] = [
   {
     name: 'does not depend on the clock (Date, performance.now)',
     async run(fixture) {
+      const problem = fixture.logsRows()
+        ? 'a query or an index depends on the clock; pass the time to the query, or store it in the row'
+        : 'the results depend on the clock; pass the time in the command, or use this.now';
       const soon = await runWithGlobals(clock(1), fixture);
       const late = await runWithGlobals(clock(yearsMs), fixture);
-      assert.deepEqual(late, soon, 'the results depend on the clock; pass the time in the command, or use this.now');
+      assert.deepEqual(late, soon, problem);
     },
   },
   {
     name: 'does not depend on Math.random',
     async run(fixture) {
+      const problem = fixture.logsRows()
+        ? 'a query or an index depends on Math.random; draw random values in a command, and store them in the row'
+        : 'the results depend on Math.random; pass random values in the command instead';
       const low = await runWithGlobals(biasedRandom('low'), fixture);
       const high = await runWithGlobals(biasedRandom('high'), fixture);
-      assert.deepEqual(high, low, 'the results depend on Math.random; pass random values in the command instead');
+      assert.deepEqual(high, low, problem);
     },
   },
   {

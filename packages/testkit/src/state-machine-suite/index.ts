@@ -1,7 +1,7 @@
 import { systemClock } from '@raft/core';
-import type { Applied, Codec, StateMachine } from '@raft/core';
-import { isBytes } from '@raft/core/internal';
-import { hostVersions, switchToLatest } from '../hosting.js';
+import type { Applied, Codec, LogIndex, StateMachine } from '@raft/core';
+import { isBytes, traitsOf, withTraits } from '@raft/core/internal';
+import { hostVersions, runAsLeader, switchToLatest } from '../hosting.js';
 import type { Suite } from '../suite.js';
 import { cases } from './cases.js';
 import type { Fixture } from './cases.js';
@@ -26,6 +26,9 @@ export interface StateMachineSuiteOptions<Command, Result, Query, Answer> {
 /**
  * Returns test cases that check a state machine against the `StateMachine` contract. Throws a RangeError if there are
  * fewer than ten commands or no queries.
+ *
+ * With `replicate: 'rows'`, each command runs once, as on a leader, and the cases apply the rows that it has changed. Commands
+ * may then use the clock and random numbers, but queries and indexes may not.
  */
 export function stateMachineSuite<Command, Result, Query, Answer>(
   options: StateMachineSuiteOptions<Command, Result, Query, Answer>,
@@ -34,14 +37,20 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
   if (commands.length < 10)
     throw new RangeError(`the state machine suite needs at least 10 commands, got ${commands.length}`);
   if (queries.length === 0) throw new RangeError('the state machine suite needs at least one query');
+  let cached: readonly Uint8Array[] | undefined;
+  const rowEntries = (): readonly Uint8Array[] => (cached ??= rowEntriesOf(withTime(create()), commands));
   const fixture: Fixture = {
     create: () => withTime(create()),
     checkRejections,
+    logsRows: () => rowEntries().length > 0,
     get entries() {
+      const logged = rowEntries();
       return commands.map((command, position): Applied<unknown> => ({
-        index: 2 * position + 3,
+        index: indexAt(position),
         term: 1 + (position >> 2),
-        command: roundTripped(command, create().codec),
+        command: logged[position]
+          ? create().codec!.decode(logged[position].slice())
+          : roundTripped(command, create().codec),
       }));
     },
     commands,
@@ -53,15 +62,31 @@ export function stateMachineSuite<Command, Result, Query, Answer>(
   };
 }
 
+const indexAt = (position: number): LogIndex => 2 * position + 3;
+const timeAt = (index: LogIndex): number => Date.UTC(2030, 0) + 1000 * index;
+
+/** Returns the entry that a leader would append for each command, or none if the log holds the commands themselves. */
+function rowEntriesOf(leader: StateMachine<unknown>, commands: readonly unknown[]): Uint8Array[] {
+  const { rowLog } = traitsOf(leader);
+  if (rowLog?.isActive() !== true) return [];
+  return commands.map((command, position) => {
+    const index = indexAt(position);
+    // A new state has no unfinished index to wait for.
+    return runAsLeader(rowLog, leader.codec!.encode(command), index, timeAt(index)) as Uint8Array;
+  });
+}
+
 /** Runs a definition at its latest `version`, if it has one. The time advances by a second per log index. */
 function withTime(machine: StateMachine<unknown>): StateMachine<unknown> {
   const versions = hostVersions(machine, systemClock());
   if (versions === undefined) return machine;
   switchToLatest(versions);
+  // A definition with `replicate: 'rows'` in any version would refuse its traits once `apply` is replaced.
+  withTraits(machine, traitsOf(machine));
   const apply = machine.apply.bind(machine);
   return Object.assign(machine, {
     apply(entries: readonly Applied<unknown>[]) {
-      for (const { index } of entries) versions.time.record(index, Date.UTC(2030, 0) + 1000 * index);
+      for (const { index } of entries) versions.time.record(index, timeAt(index));
       return apply(entries);
     },
   });

@@ -1,5 +1,6 @@
 import type { Clock, NodeId } from '@raft/core';
 import { traitsOf } from '@raft/core/internal';
+import { overrideGlobals } from '../../globals.js';
 import { hostVersions } from '../../hosting.js';
 import type { OwnMachine } from '../node/clients/own-machine.js';
 import { TaggedMachine } from '../node/clients/tagged.js';
@@ -16,6 +17,7 @@ import type { Reference } from './replay.js';
 import { awaitSwitch } from './run.js';
 import type { VersionedRun, VersionedScene } from './run.js';
 import { tagDefinition } from './tagged-definition.js';
+import type { AroundRun } from './tagged-definition.js';
 
 const MAX_JUMP_MS = 30 * 86_400_000;
 
@@ -29,7 +31,7 @@ export function referenceOf(machine: AnyMachine): Reference {
     recordTime: (index, time) => versions.time.record(index, time),
     switchTo(index, version, kind) {
       versions.time.endBatch(index);
-      versions.switchTo(version, kind);
+      versions.switchTo(version, kind, versions.rowEncodingOf?.(version));
     },
   };
 }
@@ -63,8 +65,17 @@ export class OwnDefinition implements VersionedRun {
 
   deploy(_id: NodeId | undefined, process: Process): Deployed {
     process.wallNow = () => this.#offsetMs + this.#scene.now;
+    // With `replicate: 'rows'`, a command may use the clock and random numbers, and the seed must still reproduce the run.
+    const aroundRun: AroundRun = (run) => {
+      const restore = overrideGlobals({ now: () => Math.floor(process.wallNow()), random: this.#rng.random });
+      try {
+        return run();
+      } finally {
+        restore();
+      }
+    };
     // With a recurring alarm, the cluster might never be idle, which the check for convergence requires.
-    const deployed = tagDefinition(this.application.own.create(), () => !this.#isOver());
+    const deployed = tagDefinition(this.application.own.create(), () => !this.#isOver(), aroundRun);
     return { ...deployed, machine: withWallClock(deployed.machine, () => process.wallTime()) };
   }
 

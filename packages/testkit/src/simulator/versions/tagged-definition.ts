@@ -1,19 +1,29 @@
 import { CommandRejectedError } from '@raft/core';
 import type { CommandVersions } from '@raft/core';
 import { traitsOf, withTraits } from '@raft/core/internal';
-import { TaggedMachine, taggingNode, untagged } from '../node/clients/tagged.js';
+import type { RowLog } from '../../hosting.js';
+import { TAG_BYTES, TaggedMachine, taggingNode, untagged } from '../node/clients/tagged.js';
 import type { AnyMachine } from '../node/clients/tagged.js';
 import { watchMachine } from '../node/cluster/machine.js';
 import type { Machine } from '../node/cluster/machine.js';
 import type { Deployed } from '../node/cluster/member.js';
 
+type Logged = ReturnType<RowLog['run']>;
+/** `command` has its tag, but no session header. */
+export type AroundRun = (run: () => Logged, command: Uint8Array, context: Parameters<RowLog['run']>[2]) => Logged;
+
 /**
  * Like {@link TaggedMachine}, but also translates the traits through which a node drives a definition with a `version`. It
  * ignores `automatic: false`. While `runsAlarms` returns false, the proposal of an alarm is dropped and never settles.
+ * `aroundRun` wraps each run of a command with `replicate: 'rows'`.
  */
-export function tagDefinition(instance: AnyMachine, runsAlarms: () => boolean): Deployed {
+export function tagDefinition(
+  instance: AnyMachine,
+  runsAlarms: () => boolean,
+  aroundRun: AroundRun = (run) => run(),
+): Deployed {
   const own = traitsOf(instance);
-  const { commandNames, indexWaits, versions } = own;
+  const { commandNames, indexWaits, rowLog, versions } = own;
   const codec = instance.codec!;
   const decode = (bytes: unknown): unknown => codec.decode(untagged(bytes as Uint8Array));
   const commandVersions: CommandVersions<Uint8Array> | undefined = versions && {
@@ -27,6 +37,11 @@ export function tagDefinition(instance: AnyMachine, runsAlarms: () => boolean): 
     indexWaits: indexWaits && {
       ...indexWaits,
       ofCommand: (bytes, index) => indexWaits.ofCommand(decode(bytes), index),
+    },
+    rowLog: rowLog && {
+      ...rowLog,
+      run: (data, start, context) =>
+        aroundRun(() => rowLog.run(data, start + TAG_BYTES, context), data.subarray(start), context),
     },
     versions: versions && {
       ...versions,

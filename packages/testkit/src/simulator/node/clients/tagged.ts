@@ -9,7 +9,7 @@ export interface PlacedResult {
 }
 
 /** Length of the prefix of each command: a unique number. */
-const TAG_BYTES = 4;
+export const TAG_BYTES = 4;
 /** Length of the prefix of each stored result: the log index of the command. */
 const INDEX_BYTES = 8;
 
