@@ -25,6 +25,7 @@ jobs:
           - --level node-versions --seeds 1000 --demand-coverage
           - --level node-tables --seeds 1000 --demand-coverage
           - --level node-edits --seeds 1000
+          - --level rows --seeds 1000 --demand-coverage
           - --level membership-versions --seeds 500 --demand-coverage
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulateEdits, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
+import { simulateEdits, simulateRows, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
 
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {
   const missing = new Set(['switchesInFaultPhase', 'rollbacks', 'rollbacksRefused', 'alarmsFired']);
@@ -33,6 +33,24 @@ test('an edited command is reported, and stops only the members that started aft
   for (let seed = 4; seed <= 30 && missing.size > 0; seed++) {
     const { failure, counts } = await simulateEdits({ seed, nodes: 3 });
     expect(failure, `pnpm simulate --level node-edits --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
+    for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
+  }
+  expect([...missing]).toEqual([]);
+});
+
+test('logged rows match their model on members whose code differs', async () => {
+  const missing = new Set([
+    'switchesToRows',
+    'switchesToCommands',
+    'runsOnUncommittedRows',
+    'runsLost',
+    'runsSkipped',
+    'slowRunsCommitted',
+    'oversizedChanges',
+  ]);
+  for (let seed = 1; seed <= 20 && missing.size > 0; seed++) {
+    const { failure, counts } = await simulateRows({ seed, nodes: 3 });
+    expect(failure, `pnpm simulate --level rows --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
     for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
   }
   expect([...missing]).toEqual([]);

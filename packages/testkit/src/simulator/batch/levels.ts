@@ -5,7 +5,8 @@ import { Coverage, type MachineKind } from '../node/coverage.js';
 import { faultNames } from '../node/faults/faults.js';
 import type { SimulationOptions } from '../node/options.js';
 import { drawProfile } from '../node/profile.js';
-import { simulate, simulateEdits, simulateTables, simulateVersions } from '../node/simulation.js';
+import { simulate, simulateEdits, simulateRows, simulateTables, simulateVersions } from '../node/simulation.js';
+import { drawRowsProfile, rowsCoverage } from '../rows/node.js';
 import type { SituationCounter } from '../shared/coverage.js';
 import type { DrawProfile, RunResult } from '../shared/options.js';
 import { editsCoverage } from '../tables/edits.js';
@@ -33,6 +34,7 @@ export const packageLevels: Levels = {
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
   'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
   'node-edits': { simulate: simulateEdits, drawProfile: drawTablesProfile, coverage: editsCoverage },
+  rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },
 };
 
 export const execute = async (levels: Levels, run: Run): Promise<RunResult> => levels[run.level]!.simulate(run);

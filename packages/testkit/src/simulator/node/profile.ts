@@ -27,6 +27,7 @@ export interface NodeProfile extends Limits {
   readonly forward: boolean;
   readonly maxSessions: number;
   readonly sessionTimeoutMs: number;
+  readonly maxEntryBytes?: number;
 }
 
 export interface LoadProfile {

@@ -37,6 +37,7 @@ import { drawProfile } from './profile.js';
 import type { Profile } from './profile.js';
 import { ForeignNodes } from './cluster/foreign-node.js';
 import { digest, Trace } from '../shared/trace.js';
+import { drawRowsProfile, RowsRun } from '../rows/node.js';
 import { EditsRun } from '../tables/edits.js';
 import { drawTablesProfile, TablesRun } from '../tables/node.js';
 import { drawVersionsProfile, Versions } from '../versions/node.js';
@@ -78,6 +79,10 @@ export const simulateTables = (options: RunOptions): Promise<SimulationResult> =
 /** Like {@link simulateTables}, but the releases differ in one command, and have the same version. */
 export const simulateEdits = (options: RunOptions): Promise<SimulationResult> =>
   simulateDeploys(options, { drawProfile: drawTablesProfile, create: (scene, _, rng) => new EditsRun(scene, rng) });
+
+/** Like {@link simulateTables}, with `replicate: 'rows'` and members whose code differs. */
+export const simulateRows = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (scene, _, rng) => new RowsRun(scene, rng) });
 
 interface Deploys {
   readonly drawProfile: (rng: Rng, nodes: number | undefined) => Profile;

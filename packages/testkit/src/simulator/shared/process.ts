@@ -38,6 +38,8 @@ export class Process implements Clock {
   isPaused = false;
   /** Virtual time at which the clock stopped; undefined: it runs. */
   #suspendedAt: number | undefined;
+  /** Virtual time at which the last call of `block` ends. */
+  #blockedUntil = 0;
   /** Number of pauses so far; identifies the current one. */
   pauses = 0;
 
@@ -54,6 +56,11 @@ export class Process implements Clock {
 
   get isRunning(): boolean {
     return this.isAlive && !this.isPaused;
+  }
+
+  /** How far the current task is ahead of virtual time, because it has called {@link block}. */
+  get blockedMs(): number {
+    return Math.max(0, this.#blockedUntil - this.#agenda.now);
   }
 
   now(): number {
@@ -113,12 +120,23 @@ export class Process implements Clock {
   /** Runs a task immediately, or after the current pause. The task is dropped if the process has exited. */
   run(kind: Kind, task: () => void): void {
     if (!this.isAlive) return;
-    if (this.isPaused) {
+    if (this.isPaused || this.blockedMs > 0) {
       this.#held.push({ kind, task });
       return;
     }
     task();
     this.#ran?.();
+  }
+
+  /**
+   * Makes the current task take this long. Virtual time cannot pass while code runs, so the clock moves ahead, and no other task
+   * runs until virtual time has caught up.
+   */
+  block(ms: number): void {
+    this.#floor = this.now() + ms * this.#profile.clockRate;
+    this.#blockedUntil = this.#agenda.now + this.blockedMs + ms;
+    this.pauses++;
+    this.#agenda.at(this.#blockedUntil, () => this.#release());
   }
 
   pause(): void {
@@ -140,6 +158,10 @@ export class Process implements Clock {
       this.#suspendedAt = undefined;
       for (const alarm of this.#alarms) this.#arm(alarm);
     }
+    this.#release();
+  }
+
+  #release(): void {
     const held = this.#held.sort((a, b) => order[a.kind] - order[b.kind]);
     this.#held = [];
     for (const { kind, task } of held) this.#agenda.after(0, () => this.run(kind, task));

@@ -31,9 +31,9 @@ export function paceBuilds(instance: AnyMachine, process: Process, rowMs: number
   // A build takes its clock during the switch. If rehearsals were equally slow, the next switch would never overtake it.
   let current = clock;
   const switchTo = versions.switchTo.bind(versions);
-  versions.switchTo = (version, kind) => {
+  versions.switchTo = (...args) => {
     current = { ...clock, defer: (task) => void process.setTimer(process.now() + gapMs(), task) };
-    switchTo(version, kind);
+    switchTo(...args);
     current = clock;
   };
   const add = hosts.add.bind(hosts);

@@ -14,11 +14,11 @@ function compare(a: Parts, b: Parts): number {
 }
 
 /** Has no indexes, and sorts all rows for each list. */
-class PlainTable<Of extends Row> implements ShopTable<Of> {
+export class PlainTable<Of extends Row> implements ShopTable<Of> {
   readonly rows: Map<string, Of> = new Map();
 
-  constructor(original?: PlainTable<Of>) {
-    for (const [key, row] of original?.rows ?? []) this.set(key, { ...row });
+  constructor(original?: PlainTable<Of>, copy: (row: Of) => Of = (row) => ({ ...row })) {
+    for (const [key, row] of original?.rows ?? []) this.set(key, copy(row));
   }
 
   get(key: string): Of | undefined {
@@ -50,7 +50,7 @@ class PlainTable<Of extends Row> implements ShopTable<Of> {
   }
 }
 
-function noSnapshots(): never {
+export function noSnapshots(): never {
   throw new Error('the model has no snapshots');
 }
 

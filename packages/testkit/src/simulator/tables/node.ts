@@ -44,7 +44,7 @@ export const tablesCoverage = (): SituationCounter =>
   );
 
 /** Spends the CPU time on commands and snapshots, instead of heartbeats and large clusters, which other levels cover. */
-export function drawTablesProfile(rng: Rng, nodes: number | undefined): Profile {
+export function drawTablesProfile(rng: Rng, nodes: number | undefined, faultShare: number = 0.5): Profile {
   const count = nodes ?? rng.pick([1, 2, 3, 3, 3, 3]);
   let profile: Profile;
   do profile = drawVersionsProfile(rng, count);
@@ -56,7 +56,7 @@ export function drawTablesProfile(rng: Rng, nodes: number | undefined): Profile 
   const { checkTimeScale, faults, load, node } = profile;
   return {
     ...profile,
-    faults: rng.some(faults, 0.5),
+    faults: rng.some(faults, faultShare),
     checkTimeScale: 4 * checkTimeScale,
     load: { ...load, clients: 3, restMs: 0, gapMs: node.electionTimeoutMs.max / 3 },
     node: {

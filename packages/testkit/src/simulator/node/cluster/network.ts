@@ -83,7 +83,12 @@ export class Network extends Links<NetworkProfile> {
       send: (group, messages) => {
         if (!process.isAlive) return;
         this.#watcher.sending(id, messages);
-        for (const frame of this.#frames(this.#unblocked(messages))) this.#sendFrame(endpoint, group, frame);
+        const frames = this.#frames(this.#unblocked(messages));
+        const transmit = (): void => {
+          if (process.isAlive) for (const frame of frames) this.#sendFrame(endpoint, group, frame);
+        };
+        if (process.blockedMs > 0) this.agenda.after(process.blockedMs, transmit);
+        else transmit();
       },
       close: async () => {
         if (this.#endpoints.get(address) === endpoint) this.#endpoints.delete(address);
