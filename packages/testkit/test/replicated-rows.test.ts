@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { defineTables, table } from '@raft/core';
-import type { Database } from '@raft/core';
+import type { Database, ReadonlyDatabase } from '@raft/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { simulate, stateMachineSuite, testStateMachine } from '../src/index.js';
 import { testSuite } from '../src/vitest.js';
@@ -19,7 +19,7 @@ let runs = 0;
 
 const shared = {
   tables,
-  queries: { all: (db: Db) => db.tickets.list({ limit: 100 }).items },
+  queries: { all: (db: ReadonlyDatabase<typeof tables>) => db.tickets.list({ limit: 100 }).items },
   alarms: {
     tickets: {
       at: ({ expiresAt }: Ticket) => expiresAt,
@@ -39,8 +39,10 @@ const random = {
 };
 
 const fixed = {
-  sell(this: { readonly now: number }, db: Db, seat: string) {
-    db.tickets.set(seat, { code: seat, luck: 0, soldAt: this.now, expiresAt: this.now + HOUR_MS });
+  sell(this: { readonly now: number }, db: Db, seat: string, padding = 0) {
+    const code = seat + 'x'.repeat(padding);
+    db.tickets.set(seat, { code, luck: 0, soldAt: this.now, expiresAt: this.now + HOUR_MS });
+    return 0;
   },
 };
 
