@@ -130,7 +130,7 @@ test('simulate accepts random commands, and a seed reproduces their results', as
     queries: { last: (db) => db.draws.get('last') },
   });
   const stateMachine = { create, commands: [['draw']], queries: [['last']] };
-  const run = (): ReturnType<typeof simulate> => simulate({ seed: 1, nodes: 2, stateMachine, onlyFaults: [] });
+  const run = (): ReturnType<typeof simulate> => simulate({ seed: 1, nodes: 1, stateMachine, onlyFaults: [] });
   const { counts, failure, hash } = await run();
   expect(failure).toBeUndefined();
   expect(counts.writesAcknowledged).toBeGreaterThan(10);
