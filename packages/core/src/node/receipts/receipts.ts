@@ -21,7 +21,13 @@ const MAX_COMMANDS_PER_RECEIPT = 512;
 const MAX_UNCONFIRMED = 200_000;
 const MAX_SNAPSHOT_WAIT_MS = 4 * INTERVAL_MS;
 
-const SEE = 'see docs/library/edited-commands.md';
+// A member cannot tell whether it has an edit, has been rolled back from one, or runs a command that is not deterministic. So its
+// advice must be harmless in all three cases. Starting a stopped member with other code is: if the code is wrong, it stops again.
+// Restarting a running member is not, because it may hold the only copy of the acknowledged results. Neither is turning off the
+// option, because the replay then keeps this release's results.
+const PAGE = 'docs/library/edited-commands.md';
+const AFTER_STOP = `The stored data is unchanged. Do not restart or roll back any member that is running. This member needs the code that recorded those results: after a deploy, start the previous release on it, and after a rollback, the release that you rolled back from. Then review the calls that it has served from that index on. If it stops again, read ${PAGE} before you change stopIfResultsDiffer, because a replay without that option can undo acknowledged writes`;
+const WHILE_RUNNING = `This member keeps running. Read ${PAGE} before you restart any member, because a restart can stop it, store the wrong results, or undo acknowledged writes`;
 
 /** What a definition tells the node about its receipts. One from an earlier release lacks these fields. */
 export interface ReceiptTraits {
@@ -139,20 +145,17 @@ export class Receipts {
     const start = Math.max(startOfReceipt(data), this.#start);
     const differences = differencesAfter(start, receipt, this.#takeThrough(receipt.at(-1)!.index));
     if (differences.length === 0) return;
-    if (this.#stopsIn(term))
-      throw new Error(
-        `${describeDifferences(differences)}. The stored data is unchanged, so start the previous release, and review the calls that this member has served from that index on. If this release is not the edited one, start it with stopIfResultsDiffer: false; ${SEE}`,
-      );
+    if (this.#stopsIn(term)) throw new Error(`${describeDifferences(differences)}. ${AFTER_STOP}`);
     const { index = differences[0]!.index, commands = [] } = this.status ?? {};
     const unreported = differences.filter(({ name }) => !commands.includes(name));
     this.#lastDifferingIndex = differences.at(-1)!.index;
     if (unreported.length === 0) return;
     this.status = { index, commands: [...commands, ...namesOf(unreported)] };
-    this.#logger(
-      'error',
-      `${describeDifferences(unreported)}. This member keeps running. If it has the edit, do not stop it cleanly, because a snapshot would store its results; ${SEE}`,
-      { event: 'results_differ', index: unreported[0]!.index, commands: namesOf(unreported) },
-    );
+    this.#logger('error', `${describeDifferences(unreported)}. ${WHILE_RUNNING}`, {
+      event: 'results_differ',
+      index: unreported[0]!.index,
+      commands: namesOf(unreported),
+    });
   }
 
   /**
