@@ -61,10 +61,8 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
   expect(await (await get('4', '/metrics')).text()).toMatch(/^raft_applied_index\S* \d{3}$/m);
 
   await succeeds('check');
-  expect(await example.launch('client', ['interest']).ended).toMatchObject({ code: 0 });
-  const check = await cli('check');
-  expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/^state differs at index \d+ on node 5$/m) });
-  // Node 5 must not lead the repair. The transfer fails harmlessly if node 1 already leads.
-  await cli('transfer-leader', '1');
-  expect(await succeeds('check', '--repair')).toContain("node 5 loaded the leader's state");
+  // The transfer fails harmlessly if node 5 already leads.
+  await cli('transfer-leader', '5');
+  expect(await example.launch('client', ['interest']).ended).toMatchObject({ code: 0, stdout: 'balance: 210\n' });
+  await succeeds('check');
 });

@@ -3,8 +3,7 @@ import { defineTables, table } from '@raft/core';
 
 export const bank = defineTables({
   version: 1,
-  // An application should set this to true. Here, a member that differs keeps running so that you can repair it.
-  stopIfResultsDiffer: false,
+  replicate: 'rows',
   tables: { accounts: table<{ balance: number }>() },
   commands: {
     deposit(db, name: string, amount: number) {
@@ -12,8 +11,7 @@ export const bank = defineTables({
       const account = db.accounts.get(name) ?? db.accounts.set(name, { balance: 0 });
       return (account.balance += amount);
     },
-    // A deliberate bug for `raft-client check` to find: the result depends on the environment of each replica.
-    // The rate should be an argument of the command.
+    // Only the leader runs a command, so all members store the same balance even if their settings differ.
     payInterest(db, name: string) {
       const percent = Number(process.env['INTEREST_PERCENT'] ?? 1);
       const account = db.accounts.get(name);

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { jobs } from './jobs.ts';
 import { jobs as v0 } from './jobs.v0.ts';
 
-// testStateMachine prints a warning if a command is not deterministic or loses a change.
+// testStateMachine prints a warning if a command loses a change.
 const spyOnWarnings = () => vi.spyOn(console, 'error').mockClear();
 
 test('keeps an assignment through the migration, and lets only the latest worker finish the job', async () => {
