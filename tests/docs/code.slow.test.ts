@@ -32,6 +32,12 @@ const tables = [
   ['docs/reference/errors.md', '## Codes', '@raft/core', 'RaftErrorCode'],
   ['packages/core/README.md', '## Options', '@raft/core', 'keyof RaftNodeOptions<never, never, never, never>'],
   ['packages/core/README.md', '## Membership', '@raft/core', 'Exclude<keyof MembershipOptions, keyof CallOptions>'],
+  [
+    'docs/library/table-reference.md',
+    '## Options',
+    '@raft/core',
+    "keyof TablesDefinition<never, never, never, never> | 'migrate'",
+  ],
   ['packages/storage-file/README.md', '## Options', '@raft/storage-file', 'keyof FileStorageOptions'],
   ['packages/storage-level/README.md', '## Options', '@raft/storage-level', 'keyof LevelStorageOptions'],
   ['packages/transport-tcp/README.md', '## Options', '@raft/transport-tcp', 'keyof TcpTransportOptions'],

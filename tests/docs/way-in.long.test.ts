@@ -54,7 +54,7 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
   await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 
-  const [first = '', query = '', backup = '', restored = ''] = blocks
+  const [first = '', edited = '', rolledBack = '', query = '', backup = '', restored = ''] = blocks
     .filter(({ path, language }) => path.endsWith('running-a-service.md') && language === 'sh')
     .map(({ text }) => text);
   const [exports] = first.split('\n');
@@ -66,13 +66,23 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   const servers = ids.map((id) => start('server.ts', id));
   await type(first);
 
-  const server = join(cwd, 'server.ts');
-  await writeFile(server, (await readFile(server, 'utf8')).replace('./v1.ts', './v2.ts'));
-  for (const [at, id] of ids.entries()) {
-    await stop([servers[at]!]);
-    servers[at] = start('server.ts', id);
-    await servers[at].says(/leader/);
+  async function deploy(file: string, from: string, to: string): Promise<void> {
+    const path = join(cwd, file);
+    await writeFile(path, (await readFile(path, 'utf8')).replace(from, to));
+    for (const [at, id] of ids.entries()) {
+      await stop([servers[at]!]);
+      servers[at] = start('server.ts', id);
+      await servers[at].says(/leader/);
+    }
   }
+  const diff = blocks.find(({ language }) => language === 'diff')!.text;
+  const [before = '', after = ''] = diff.split('\n').map((line) => line.slice(1));
+  await deploy('v1.ts', before, after);
+  await type(edited);
+  await deploy('v1.ts', after, before);
+  await type(rolledBack);
+
+  await deploy('server.ts', './v1.ts', './v2.ts');
   await expect.poll(() => type('npx raft-client status'), { timeout: 60_000 }).toContain('version 2 is active');
   await type(query);
 
