@@ -106,7 +106,7 @@ export default {
   navigationLinks: { Manual: '/documents/Documentation.html', Playground: '/playground/index.html' },
   searchInDocuments: true,
   searchGroupBoosts: { Examples: 0.3, Packages: 0.3 },
-  highlightLanguages: ['bash', 'javascript', 'json', 'sql', 'toml', 'typescript', 'yaml'],
+  highlightLanguages: ['bash', 'diff', 'javascript', 'json', 'sql', 'toml', 'typescript', 'yaml'],
   markdownItLoader,
   customCss: join(import.meta.dirname, 'site.css'),
   plugin: [...api.plugin, arrangePages, addPlayground, makeLinksRelative],
