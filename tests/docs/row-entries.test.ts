@@ -23,7 +23,7 @@ it("the tutorial's bank logs the row entries that the reference shows", async ()
   const documented = blocksOf('docs/reference/row-entries.md')[0]!.text.trim().split('\n');
   const storage = memoryStorage();
   const { transport } = memoryNetwork();
-  await using node = await startNode({ id: '1', bootstrap: { 1: 'a' }, transport, storage, stateMachine: bank });
+  await using node = await startNode({ id: '1', bootstrap: { 1: 'a' }, transport, storage, stateMachine: bank() });
   for (const entry of documented) await Promise.allSettled([node.propose(JSON.parse(entry)[1], { timeoutMs: 60_000 })]);
 
   const entries = await storage.entries(1, node.status().lastIndex, Number.POSITIVE_INFINITY);
