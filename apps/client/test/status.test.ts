@@ -223,6 +223,15 @@ describe('the version of the state machine', () => {
     });
   });
 
+  test('says whether the active version replicates rows', () => {
+    const rows = { replicate: 'rows' } as const;
+    expect(footerOf({}, { active: 2, ...rows }, {})).toBe('state machine: version 2 is active and replicates rows');
+    expect(statusJson(responsesOf(rows, rows, rows))).toMatchObject({ stateMachineVersion: rows });
+    expect(JSON.stringify(statusJson(responsesOf({}, {}, {})))).not.toContain('replicate');
+    // Only one member has applied the switch back to commands.
+    expect(footerOf(rows, { active: 2 }, rows)).toBe('state machine: version 2 is active');
+  });
+
   test("follows each member's row, unless no member has a versioned definition", () => {
     expect(statusTable(responsesOf({}, { latest: 1 }, 'unversioned')).match(/definition version.*/g)).toEqual([
       'definition version 1 (has 2)',

@@ -35,6 +35,7 @@ function second(automatic: boolean) {
     version: 2,
     previous: first,
     automatic,
+    replicate: 'rows',
     tables,
     commands: {},
     queries: {},
@@ -131,7 +132,11 @@ it.skipIf(chromiumPath === undefined)(
 
     await propose('cancel', secret);
     await shows('All 3 nodes are healthy.');
-    await expect.poll(facts).toEqual(['active version: 2', 'orders: 0', 'order_items: 1,600', 'customers: 0']);
+    await expect
+      .poll(facts)
+      .toEqual(['active version: 2', 'replicates: rows', 'orders: 0', 'order_items: 1,600', 'customers: 0']);
+    await page.getByRole('button', { name: /中文/ }).click();
+    await expect.poll(facts).toContain('复制内容: 行变更');
   },
   120_000,
 );

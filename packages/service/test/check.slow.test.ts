@@ -90,6 +90,7 @@ it("reports the version of a server's state machine only if it has one", async (
   for (const stateMachineVersion of [
     { active: 0, latest: 1, waitingFor: [], isHeld: false },
     { active: 1, latest: 2, waitingFor: ['2', '3'], isHeld: true, error: 'cannot migrate', failingAlarms: 3 },
+    { active: 1, latest: 1, waitingFor: [], isHeld: false, replicate: 'rows' as const },
   ]) {
     const status = { ...nodes[0]!.status(), stateMachineVersion };
     vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);

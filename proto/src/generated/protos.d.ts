@@ -9310,6 +9310,9 @@ export namespace kv {
             /** StateMachineVersion failingAlarms. */
             failingAlarms: number;
 
+            /** StateMachineVersion replicatesRows. */
+            replicatesRows: boolean;
+
             /**
              * Encodes the specified StateMachineVersion message. Does not implicitly {@link kv.v1.StateMachineVersion.verify|verify} messages.
              * @param message StateMachineVersion message or plain object to encode
@@ -9351,6 +9354,9 @@ export namespace kv {
 
                 /** StateMachineVersion failingAlarms */
                 failingAlarms?: (number|null);
+
+                /** StateMachineVersion replicatesRows */
+                replicatesRows?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

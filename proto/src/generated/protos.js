@@ -11716,6 +11716,7 @@ export const kv = $root.kv = (() => {
             StateMachineVersion.prototype.isHeld = false;
             StateMachineVersion.prototype.error = null;
             StateMachineVersion.prototype.failingAlarms = 0;
+            StateMachineVersion.prototype.replicatesRows = false;
 
             // Virtual OneOf for proto3 optional field
             $defineOneOf(StateMachineVersion.prototype, "_error", ["error"]);
@@ -11737,6 +11738,8 @@ export const kv = $root.kv = (() => {
                     writer.uint32(42).string($wellFormed(message.error));
                 if (message.failingAlarms != null && $hasOwn.call(message, "failingAlarms") && message.failingAlarms !== 0)
                     writer.uint32(48).uint32(message.failingAlarms);
+                if (message.replicatesRows != null && $hasOwn.call(message, "replicatesRows") && message.replicatesRows !== false)
+                    writer.uint32(56).bool(message.replicatesRows);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -11812,6 +11815,15 @@ export const kv = $root.kv = (() => {
                                 message.failingAlarms = value;
                             else
                                 delete message.failingAlarms;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.replicatesRows = value;
+                            else
+                                delete message.replicatesRows;
                             continue;
                         }
                     }

@@ -3,9 +3,9 @@ import type { KvStatus } from '@raft/kv';
 import { oneLine } from '@raft/cli/internal';
 
 export function describeVersion(version: StateMachineVersion): string {
-  const { active, latest, waitingFor, isHeld, error, failingAlarms } = version;
+  const { active, latest, waitingFor, isHeld, replicate, error, failingAlarms } = version;
   const alarms = failingAlarms ? `; FAILING ALARMS: ${failingAlarms} (see alarm_failed in the leader's log)` : '';
-  const current = `state machine: version ${active} is active${alarms}`;
+  const current = `state machine: version ${active} is active${replicate === 'rows' ? ' and replicates rows' : ''}${alarms}`;
   if (active >= latest) return current;
   const members = `${waitingFor.length === 1 ? 'node' : 'nodes'} ${waitingFor.join(', ')}`;
   const delays = [

@@ -2,15 +2,16 @@ import type { JSX } from 'preact';
 import type { AppReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
-/** Shows the application's version, its failing alarms, and the row count of each table. */
+/** Shows the application's version, what it replicates, its failing alarms, and the row count of each table. */
 export function Application({ app, words }: { readonly app: AppReport; readonly words: LiveWords }): JSX.Element {
-  const { active, latest, failingAlarms = 0, tables } = app;
+  const { active, latest, replicate, failingAlarms = 0, tables } = app;
   return (
     <section class="application" aria-label={words.application}>
       <div>
         <h2>{words.application}</h2>
         <dl>
           <Fact name={words.activeVersion} value={String(active)} />
+          {replicate === 'rows' && <Fact name={words.replicates} value={words.changedRows} />}
           {latest > active && <Fact name={words.pendingVersion} value={String(latest)} />}
           {failingAlarms > 0 && <Fact name={words.failingAlarms} value={words.count(failingAlarms)} />}
         </dl>

@@ -62,6 +62,8 @@ export const words = {
 
   application: 'Application',
   activeVersion: 'active version',
+  replicates: 'replicates',
+  changedRows: 'rows',
   pendingVersion: 'pending version',
   failingAlarms: 'failing alarms',
   rowsPerTable: 'Rows per table',

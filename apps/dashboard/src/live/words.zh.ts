@@ -60,6 +60,8 @@ export const words: LiveWords = {
 
   application: '应用',
   activeVersion: '当前版本',
+  replicates: '复制内容',
+  changedRows: '行变更',
   pendingVersion: '待切换版本',
   failingAlarms: '失败的定时器',
   rowsPerTable: '各表行数',

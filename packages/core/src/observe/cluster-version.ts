@@ -19,7 +19,13 @@ export function clusterVersion(
   const active = Math.max(...versions.map((version) => version.active));
   const latest = Math.max(...versions.map((version) => version.latest));
   const failingAlarms = leader?.stateMachineVersion?.failingAlarms;
-  const common = { active, latest, ...(failingAlarms !== undefined && { failingAlarms }) };
+  const replicate = versions.find((version) => version.active === active)?.replicate;
+  const common = {
+    active,
+    latest,
+    ...(replicate && { replicate }),
+    ...(failingAlarms !== undefined && { failingAlarms }),
+  };
   if (active >= latest) return { ...common, waitingFor: [], isHeld: false };
 
   const leaderReport = leader?.stateMachineVersion?.latest === latest ? leader.stateMachineVersion : undefined;

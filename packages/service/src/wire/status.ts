@@ -28,12 +28,13 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
   };
 }
 
-function versionToProto(version: StateMachineVersion): kvV1.StateMachineVersion.$Properties {
+function versionToProto({ replicate, ...version }: StateMachineVersion): kvV1.StateMachineVersion.$Properties {
   return {
     ...version,
     waitingFor: [...version.waitingFor],
     error: version.error ?? null,
     failingAlarms: version.failingAlarms ?? 0,
+    replicatesRows: replicate === 'rows',
   };
 }
 
@@ -100,12 +101,13 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
 }
 
 function versionFrom(version: kvV1.StateMachineVersion): StateMachineVersion {
-  const { active, latest, waitingFor, isHeld, error, failingAlarms } = version;
+  const { active, latest, waitingFor, isHeld, error, failingAlarms, replicatesRows } = version;
   return {
     active,
     latest,
     waitingFor,
     isHeld,
+    ...(replicatesRows && { replicate: 'rows' }),
     ...(typeof error === 'string' && { error }),
     ...(failingAlarms > 0 && { failingAlarms }),
   };
