@@ -1,20 +1,10 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { inspectBackup } from '../../../apps/client/src/backup/inspect.js';
-import { readFlags } from '../../../apps/server/src/flags/flags.js';
-import { program, readStorageOptions } from '../../../apps/server/src/storage/options.js';
-import { runStorage } from '../../../apps/server/src/storage/run.js';
 import { joinCluster, saveBackup } from '../src/index.js';
 import { definitions } from './contract/versions-machines.mjs';
+import { storage } from './storage-command.js';
 import { temporaryDirectory } from './support.js';
-
-async function storage(...args: string[]): Promise<string> {
-  const given = await readFlags(program, args, {}, '');
-  if (typeof given === 'string') throw new Error('unexpected help output');
-  const lines: string[] = [];
-  expect(await runStorage(readStorageOptions(given, 'now'), (line) => void lines.push(line))).toBe(0);
-  return lines.join('\n');
-}
 
 it('the offline tools inspect and recover the data of a versioned state machine', async () => {
   const root = await temporaryDirectory();
