@@ -1,4 +1,5 @@
 // Releases of a shop. The second version adds an index.
+import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { defineTables, table } from '@raft/core';
 
@@ -81,3 +82,46 @@ export const shopWithBonus = (bonus) =>
     queries,
     alarms,
   });
+
+/** @type {(db: Db, user: string) => string} */
+const setVoucher = (db, user) => Object.assign(db.wallets.get(user) ?? {}, { voucher: randomUUID() }).voucher;
+
+/** The command is not deterministic, which only `replicate: 'rows'` allows. @param {number} bonus */
+const rewarding = (bonus) => ({
+  ...commands,
+  /** @type {(db: Db, user: string) => { balance: number, voucher: string }} */
+  reward: (db, user) => ({ balance: deposit(db, user, bonus), voucher: setVoucher(db, user) }),
+});
+
+export const rowsShop = defineTables({
+  version: 1,
+  replicate: 'rows',
+  tables,
+  commands: rewarding(1),
+  queries,
+  alarms,
+});
+
+/** Edits a command, and adds an index and a table, without a version. */
+export const editedRowsShop = defineTables({
+  version: 1,
+  replicate: 'rows',
+  tables: { ...tables, orders: tables.orders.index('byPrice', (order) => [order.price]), notes: table() },
+  commands: { ...rewarding(10), note: (db, /** @type {string} */ key) => void db.notes.set(key, {}) },
+  queries: {
+    ...queries,
+    cheapest: (db) => db.orders.list({ index: 'byPrice', limit: 10 }).items.map(({ key }) => key),
+    hasNote: (db, /** @type {string} */ key) => db.notes.get(key) !== undefined,
+  },
+  alarms,
+});
+
+export const movedShop = defineTables({
+  version: 2,
+  previous: shop,
+  replicate: 'rows',
+  tables,
+  commands: rewarding(1),
+  queries,
+  alarms,
+});

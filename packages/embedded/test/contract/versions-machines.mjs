@@ -1,7 +1,7 @@
 // Three releases of an application that counts by key. A thread needs a module whose default export is the state
 // machine, so the query of this module's URL selects one, as in `?v1`.
 import { defineObjects, defineStateMachine } from '@raft/core';
-import { indexedShop, shop, shopWithBonus } from './tables-machines.mjs';
+import { editedRowsShop, indexedShop, movedShop, rowsShop, shop, shopWithBonus } from './tables-machines.mjs';
 
 /** @type {(state: unknown, key: string, code: string | number) => never} */
 function fail(_state, _key, code) {
@@ -78,6 +78,19 @@ const v2 = defineObjects({
 
 const [unedited, edited] = [shopWithBonus(1), shopWithBonus(2)];
 
-export const definitions = { v0, v1, v2, held, faulty, shop, indexedShop, unedited, edited };
+export const definitions = {
+  v0,
+  v1,
+  v2,
+  held,
+  faulty,
+  shop,
+  indexedShop,
+  unedited,
+  edited,
+  rowsShop,
+  editedRowsShop,
+  movedShop,
+};
 
 export default definitions[/** @type {keyof typeof definitions} */ (new URL(import.meta.url).search.slice(1))];

@@ -474,3 +474,110 @@ describe.concurrent('a versioned stateMachine', () => {
     expect(await kv.tryWithLock('held', () => {})).toEqual({ acquired: false });
   });
 });
+
+describe.concurrent("a stateMachine with replicate: 'rows'", () => {
+  // This wrapper replaces `apply`.
+  const isAllowed = ({ form }: Mode): boolean => form !== 'wrapper';
+
+  async function reward({ app }: Instance, balance: number): Promise<object> {
+    const wallet = (await app.propose(['reward', 'ada'], patient)) as object;
+    expect(wallet).toEqual({ balance, voucher: expect.any(String) });
+    return wallet;
+  }
+
+  async function expectWallet(members: readonly Instance[], wallet: object): Promise<void> {
+    for (const { app, fatal } of members)
+      expect([await app.read(['wallet', 'ada'], patient), fatal]).toMatchObject([wallet, []]);
+  }
+
+  const everyMode = modes('discover, scratch directory', isAllowed);
+
+  it.for(everyMode)('deploys an edit without a version, rolls back, and restores (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    const { deploy, remote, running, statusOf } = cluster;
+    const [first] = await cluster.form('rowsShop');
+    for (const [at, member] of running.entries()) await reward(member, at + 1);
+    expect((await statusOf(0)).stateMachineVersion).toMatchObject({ active: 1, replicate: 'rows' });
+    expect(await statusPageOf(first!)).toMatchObject({ stateMachineVersion: { replicate: 'rows' } });
+    await first!.app.propose(['buy', 'a', 'ada', 2], patient);
+    await first!.app.propose(['buy', 'b', 'ada', 1], patient);
+    await using client = await connectCluster({ ...cluster.access, stateMachine: definitions.rowsShop });
+    const lock = await client.kv.lock('lock', { ttlMs: forever, ...patient });
+    const seen: unknown[] = [];
+    client.app.subscribe(['wallet', 'ada'], (wallet) => seen.push(wallet));
+
+    for (const at of [0, 1, 2]) await deploy(at, 'editedRowsShop');
+    await vi.waitFor(() => running[0]!.app.propose(['note', 'kept'], patient));
+    const wallet = await reward(running[1]!, 10);
+    expect(await running[2]!.app.read(['cheapest'], patient)).toEqual(['b', 'a']);
+
+    for (const at of [0, 1, 2]) await deploy(at, 'rowsShop');
+    await expectWallet(running, wallet);
+    await reward(running[2]!, 11);
+    for (const app of [running[0]!.app, client.app as App]) {
+      await expect(app.propose(['buy', 'c', 'ada', 12], patient)).rejects.toMatchObject({
+        code: 'RAFT_COMMAND_REJECTED',
+        cause: { code: 'NO_FUNDS', message: 'insufficient funds' },
+      });
+    }
+    await client.app.propose(['cancel', 'a', 20], patient);
+    await vi.waitFor(() => expect(seen.at(-1)).toMatchObject({ balance: 13 }));
+    expect(await remote.check()).toMatchObject({ ok: true });
+    expect(await running[0]!.kv.locks()).toMatchObject([{ holders: [{ token: lock.token }] }]);
+
+    const restoreFrom = `${cluster.directoryOf(0)}.backup`;
+    await saveBackup(remote, restoreFrom);
+    await using copy = await prepare(mode, 1);
+    const restored = await copy.start(0, 'editedRowsShop', { restoreFrom });
+    await reward(restored, 23);
+    expect(await restored.app.read(['hasNote', 'kept'], patient)).toBe(true);
+  });
+
+  const longOnly = (applies: (mode: Mode) => boolean) => (isLong ? modes('plain', applies) : []);
+
+  it.for(longOnly(isAllowed))("takes over from replicate: 'commands' under load (%s)", async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    await using remote = connect({ ...cluster.reach, stateMachine: definitions.shop });
+    await cluster.form('shop');
+    let balance = 0;
+    const done = new AbortController();
+    const writing = (async () => {
+      while (!done.signal.aborted) expect(await remote.propose(['deposit', 'ada', 1])).toBe(++balance);
+    })();
+    for (const at of [0, 1, 2]) await cluster.deploy(at, 'movedShop');
+    await vi.waitFor(async () => expect((await cluster.statusOf(0)).stateMachineVersion?.replicate).toBe('rows'));
+    done.abort();
+    await writing;
+    await expectWallet(cluster.running, await reward(cluster.running[0]!, balance + 1));
+    expect(await remote.check()).toMatchObject({ ok: true });
+  });
+
+  it.for(longOnly(isAllowed))('can be added to a running key-value cluster (%s)', async ([, mode]) => {
+    await using cluster = await prepare(mode, 3);
+    await (await cluster.form('store'))[0]!.kv.set('key', 'kept', patient);
+    for (const at of [0, 1, 2]) await cluster.deploy(at, 'rowsShop');
+    await vi.waitFor(async () => expect((await cluster.statusOf(0)).stateMachineVersion?.active).toBe(1));
+    await expectWallet(cluster.running, await reward(cluster.running[0]!, 1));
+    expect(await cluster.running[1]!.kv.get('key', patient)).toBeDefined();
+  });
+
+  it.for(modes('plain', isAllowed))("starts from a backup of replicate: 'commands' (%s)", async ([, mode]) => {
+    await using cluster = await prepare(mode, 1);
+    const { app, kv } = await cluster.deploy(0, 'shop');
+    await app.propose(['deposit', 'ada', 5], patient);
+    const restoreFrom = `${cluster.directoryOf(0)}.backup`;
+    await saveBackup(kv, restoreFrom);
+    await using copy = await prepare(mode, 1);
+    const restored = await copy.start(0, 'movedShop', { restoreFrom });
+    await vi.waitFor(async () => expect((await copy.statusOf(0)).stateMachineVersion?.active).toBe(2));
+    await reward(restored, 6);
+  });
+
+  it.for(modes('wrapper', (mode) => !isAllowed(mode)))(
+    'refuses a wrapper that replaces apply (%s)',
+    async ([, mode]) => {
+      await using cluster = await prepare(mode, 1);
+      await expect(cluster.start(0, 'rowsShop')).rejects.toThrow('cannot replace apply');
+    },
+  );
+});

@@ -138,7 +138,8 @@ export class Founder {
       return;
     // `isUsed` alone may differ between founders, because a reset restores the initial state from a snapshot.
     const isRestored = backup !== undefined && versions.fromCommandVersion(backup.commandVersion) >= 0;
-    machine.upgraded?.(commandVersion, isRestored && versions.isUsed() ? 'migrate' : 'initial');
+    const rows = versions.rowEncodingOf?.(versions.fromCommandVersion(commandVersion));
+    machine.upgraded?.(commandVersion, isRestored && versions.isUsed() ? 'migrate' : 'initial', rows);
   }
 
   /** Takes `Raft.initialSnapshot`, which holds the data that a founder's state machine starts with. */
