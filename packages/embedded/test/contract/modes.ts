@@ -54,6 +54,8 @@ export interface Mode extends Setup {
   readonly other: typeof current;
   /** Whether `other` is an earlier release. */
   readonly isMixed: boolean;
+  /** Whether the instances run tables with `replicate: 'rows'`. The leader then takes another path for every write. */
+  readonly hasRows: boolean;
   /** Starts three instances. The options apply to all of them. */
   readonly start: (options?: JoinOptions) => Promise<TestCluster>;
 }
@@ -76,15 +78,26 @@ for (const commit of isExhaustive ? commits.slice(commits.indexOf('6d99cd88')) :
 }
 export const previous: typeof current | undefined = earlier.get(latest);
 
-const allModes: readonly Mode[] = [['', current] as const, ...earlier].flatMap(([commit, other]) =>
+/** The query makes a module export its variant with rows. A case without a `stateMachine` gets an idle one. */
+function withRows(options: JoinOptions): JoinOptions {
+  const { stateMachine = new URL('counter-machine.mjs', import.meta.url) } = options;
+  return { ...options, stateMachine: new URL('?rows', stateMachine as URL) };
+}
+
+const allModes: Mode[] = [['', current] as const, ...earlier].flatMap(([commit, other]) =>
   Object.entries(setups).map(([name, setup]) => ({
     ...setup,
     other,
     isMixed: other !== current,
+    hasRows: false,
     name: other === current ? name : `${name}, next to ${commit}`,
     start: (options = {}) => startCluster(setup, other, options),
   })),
 );
+for (const mode of allModes.filter(({ isMixed }) => !isMixed)) {
+  const start: Mode['start'] = (options = {}) => mode.start(withRows(options));
+  allModes.push({ ...mode, hasRows: true, name: `${mode.name}, with rows`, start });
+}
 
 /**
  * Returns every mode in the long tier. Otherwise, a file runs in the mode `alone`, and next to the previous release in

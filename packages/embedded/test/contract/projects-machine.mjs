@@ -2,6 +2,7 @@ import { defineTables, table } from '@raft/core';
 
 export default defineTables({
   version: 1,
+  replicate: import.meta.url.endsWith('?rows') ? 'rows' : 'commands',
   tables: { projects: table() },
   commands: {
     create: (db, id) => void db.projects.set(id, { open: 3 }),

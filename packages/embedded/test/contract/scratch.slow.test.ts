@@ -8,8 +8,10 @@ import { modes, previous } from './modes.js';
 
 const quiet = { logger() {} };
 
-// A client has no directory, and these cases start no instance of the previous release.
-const applicable = modes({ alone: 'thread' }).filter(({ isClient, isMixed }) => !isClient && !isMixed);
+// A client has no directory, and these cases start neither an instance of the previous release nor a state machine.
+const applicable = modes({ alone: 'thread' }).filter(
+  ({ hasRows, isClient, isMixed }) => !hasRows && !isClient && !isMixed,
+);
 
 describe.each(applicable)('$name', ({ shared, thread }) => {
   it('a scratch directory keeps the data of a cluster of one, even after ephemeral is removed', async () => {

@@ -39,7 +39,7 @@ async function expectCause({ kv }: ClusterConnection, cause: string): Promise<vo
   for (const call of calls) await vi.waitFor(() => expect(call()).rejects.toMatchObject(error), 10_000);
 }
 
-const applicable = modes({ alone: 'connectCluster' }).filter(({ isMixed }) => !isMixed);
+const applicable = modes({ alone: 'connectCluster' }).filter(({ hasRows, isMixed }) => !hasRows && !isMixed);
 
 describe.each(applicable)('$name', ({ shared, thread, isClient }) => {
   /** With `shared`, returns a worker that does not host the node. */
