@@ -1,6 +1,7 @@
 // node tests/recorded/record-release.mjs COMMIT
 // Builds a release and records the directories that it writes, along with what it reads from them after a restart.
-// When a release adds a command or a format, use it in `write` or `writeTables`.
+// When a release adds a command or a format, use it in `write`, `writeTables` or release-rows.mjs.
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildEarlier } from '../../scripts/earlier.mjs';
 import { pack, unpack } from './directories.mjs';
 import { contentsOf, notebook } from './release-data.mjs';
+import { lastWithoutRows, recordRows, rowSetups } from './release-rows.mjs';
 import { shops } from './release-tables.mjs';
 
 const commit = process.argv[2];
@@ -155,6 +157,13 @@ for (const [name, start] of Object.entries(setups)) {
   await second.node.stop();
 }
 if ('defineTables' in core) recordings.tables = await recordTables(join(scratch, 'tables'));
+const precedesRows = ['merge-base', '--is-ancestor', commit, lastWithoutRows];
+if (spawnSync('git', precedesRows, { cwd: import.meta.dirname }).status !== 0) {
+  const library = { core, fileStorage, joinCluster, memoryNetwork };
+  recordings.rows = {};
+  for (const setup of rowSetups)
+    recordings.rows[setup] = await recordRows(library, setup, join(scratch, `rows-${setup}`));
+}
 writeFileSync(join(import.meta.dirname, `${commit}.json`), `${JSON.stringify(recordings, undefined, 2)}\n`);
 // The clients are still open.
 process.exit();
