@@ -16,14 +16,18 @@ export type Api = (typeof apis)[number];
 export const ids = ['1', '2', '3'] as const;
 export type Id = (typeof ids)[number];
 
-/** A release of an application in `ledger-machine.mjs`. */
+/** A release of an application in `ledger-machine.mjs` or `billing-machine.mjs`. */
 export interface AppRelease {
-  readonly application: 'ledger' | 'accounts' | 'objectsWithFees' | 'stateWithFees' | 'tablesWithFees';
+  readonly application: 'ledger' | 'accounts' | 'objectsWithFees' | 'stateWithFees' | 'tablesWithFees' | 'billing';
   readonly version: number;
   /** When the migration of `accounts` throws. Default: never. */
   readonly fault?: 'always' | 'after the switch';
   /** Further fields of the definition `tablesWithFees`. */
   readonly fields?: { readonly stopIfResultsDiffer: boolean };
+  /** Whether `billing` has the changes that need no version. */
+  readonly isEdited?: boolean;
+  /** Whether `startNode` serves clients. */
+  readonly hasService?: boolean;
   /** The build of the library. Default: this checkout. */
   readonly checkout?: string;
 }
@@ -39,6 +43,11 @@ export interface Payment {
 /** The version that acknowledged each payment, by `account/id`. */
 export type Receipts = ReadonlyMap<string, number>;
 
+export interface CallFailure {
+  readonly code: string;
+  readonly maybeDone: boolean;
+}
+
 interface LogLine {
   readonly level: string;
   readonly message: string;
@@ -49,6 +58,9 @@ type Process = Child<{
   start: () => void;
   pay: (payment: { account: string; id: string }) => number;
   payments: (account: string) => Payment[];
+  /** Calls `node.propose` without a session. Returns nothing if the member has not started yet. */
+  propose: (command: unknown[]) => { role: string; result?: unknown; error?: CallFailure } | undefined;
+  read: (query: unknown[]) => unknown;
   alarmThrows: () => number;
   status: () => NodeStatus;
   lead: () => void;
@@ -77,14 +89,14 @@ export class LedgerCluster {
   /** The errors of steady writes, except those whose process exited. */
   readonly failedWrites: string[] = [];
   readonly log: LogLine[] = [];
+  readonly peers: Record<string, string>;
   readonly #api: Api;
-  readonly #peers: Record<string, string>;
   readonly #members = new Map<Id, Member>();
   readonly #writers = new Map<Id, { stop: AbortController; done: Promise<void>; acknowledged: number }>();
 
   private constructor(api: Api, basePort: number) {
     this.#api = api;
-    this.#peers = Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${basePort + at}`]));
+    this.peers = Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${basePort + at}`]));
     onTestFinished(async ({ task }) => {
       await this.killAll();
       if (task.result?.state !== 'fail') return;
@@ -105,7 +117,7 @@ export class LedgerCluster {
   /** Resolves once the member is ready, which is when a deploy would continue. Otherwise, ends the process and rejects. */
   async start(id: Id, release: AppRelease, restoreFrom?: string): Promise<void> {
     const directory = join(this.directory, id);
-    const options = { api: this.#api, checkout: root, ...release, id, peers: this.#peers, directory, restoreFrom };
+    const options = { api: this.#api, checkout: root, ...release, id, peers: this.peers, directory, restoreFrom };
     const member: Process = startChild(join(import.meta.dirname, 'ledger-member.mjs'), [JSON.stringify(options)], {
       silent: true,
       onEvent: (line: LogLine) => this.log.push({ ...line, message: `member ${id}: ${line.message}` }),

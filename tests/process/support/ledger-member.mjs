@@ -1,25 +1,29 @@
 // node ledger-member.mjs OPTIONS
-// Runs a release of an application in `ledger-machine.mjs` on any build of the library. It exits if its node fails.
+// Runs a release of an application in `ledger-machine.mjs` or `billing-machine.mjs` on any build of the library. It exits
+// if its node fails.
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { emit, serve } from '../../../scripts/child.mjs';
+import { billing } from './billing-machine.mjs';
 import { accounts, alarmThrows, ledger, objectsWithFees, stateWithFees, tablesWithFees } from './ledger-machine.mjs';
 
-const { api, checkout, application, version, fault, fields, id, peers, directory, restoreFrom } = JSON.parse(
-  process.argv[2],
-);
+const options = JSON.parse(process.argv[2]);
+const { api, checkout, application, version, fault, fields, id, peers, directory, restoreFrom } = options;
 const load = (name) => import(pathToFileURL(join(checkout, 'packages', name, 'dist/index.js')).href);
 const core = await load('core');
 
 let hasSwitched = false;
 const isFaulty = () => fault === 'always' || (fault === 'after the switch' && hasSwitched);
-const definition = { accounts, ledger, objectsWithFees, stateWithFees, tablesWithFees }[application](
-  core,
-  version,
-  isFaulty,
-  fields,
-);
+const definition =
+  application === 'billing'
+    ? billing(core, version, options.isEdited)
+    : { accounts, ledger, objectsWithFees, stateWithFees, tablesWithFees }[application](
+        core,
+        version,
+        isFaulty,
+        fields,
+      );
 
 function logger(level, message, { event } = {}) {
   if (event === 'version_switched') hasSwitched = true;
@@ -41,6 +45,7 @@ const starters = {
       storage: fileStorage({ directory }),
       transport: tcpTransport,
       stateMachine: definition(),
+      ...(options.hasService && { service: (await load('service')).nodeService }),
       restoreFrom: restoreFrom && (() => createReadStream(restoreFrom)),
       logger,
     });
@@ -60,11 +65,20 @@ serve({
   start: async () => void (member = await starters[api]()),
   pay: ({ account, id }) => member.writer.propose(['pay', account, id]),
   payments: (account) => member.reader.read(['payments', account]),
+  async propose(command) {
+    if (member === undefined) return undefined;
+    const { role } = member.node.status();
+    return member.node.propose(command).then(
+      (result) => ({ role, result }),
+      ({ code, maybeDone }) => ({ role, error: { code, maybeDone } }),
+    );
+  },
+  read: (query) => member.reader.read(query, { timeoutMs: 60_000 }),
   alarmThrows: () => alarmThrows,
   status: () => member.node.status(),
   lead: () => member.node.status().role === 'leader' || member.node.transferLeadership(id),
   check: () => member.node.check(),
-  snapshot: () => member.node.snapshot(),
+  snapshot: () => member.node.snapshot({ timeoutMs: 60_000 }),
   backup: async (path) => (await load('embedded')).saveBackup(member.node, path),
   close: () => member.close(),
 });
