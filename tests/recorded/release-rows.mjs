@@ -133,7 +133,7 @@ export async function startRows({ core, fileStorage, joinCluster, memoryNetwork 
     const address = { peers: '1=127.0.0.1:7001', listen: '127.0.0.1:0' };
     const cluster = await joinCluster({ ...common, ...address, directory, owner: 'recorder' });
     await cluster.ready();
-    return /** @type {Member} */ ({ node: cluster.node, app: cluster.app, stop: () => cluster.close() });
+    return { node: cluster.node, app: cluster.app, stop: () => cluster.close() };
   }
   const transport = memoryNetwork().transport({ nodeId: '1' });
   const storage = fileStorage({ directory, segmentBytes: 128 * 1024 });
