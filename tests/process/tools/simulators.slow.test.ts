@@ -14,6 +14,7 @@ const longOnly = {
   'node-versions': 20,
   'node-tables': 20,
   'node-edits': 20,
+  rows: 20,
   'membership-versions': 5,
 };
 
