@@ -9,7 +9,7 @@ import { nameOf } from '../keyed/row-ids.js';
 import type { Model, ObserveAlarm, StoreRowLog } from '../model.js';
 import type { IndexedRows, RowSource, Write } from './indexed-rows.js';
 import { PendingRows } from './pending-rows.js';
-import { fromLogged, shortened, toLogged } from './rejections.js';
+import { fallbacksOf, fromLogged, stackOf, toLogged } from './rejections.js';
 import type { LoggedRejection } from './rejections.js';
 import { applyChange, isPatch, PatchMismatchError, whole } from './row-changes.js';
 import { changeOf } from './row-diff.js';
@@ -101,10 +101,19 @@ export class LoggedRows implements StoreRowLog {
     }
     // A rejection may depend on uncommitted rows, so the caller must not get it before its entry is committed.
     const logged = toLogged(rejection, format);
-    const fits = context.validateSize(call.toEntry([distance, { ...logged, ...alarm }]).length) === undefined;
-    const reply = fits ? { ...logged, ...alarm } : shortened(logged);
-    this.#appended(new OwnEntry(index, distance, reply, [], Object(rejection.cause).stack));
+    const replies = [{ ...logged, ...alarm }, ...fallbacksOf(logged)];
+    const reply = replies.find((each) => this.#canLog(call, [distance, each], context)) ?? replies.at(-1)!;
+    this.#appended(new OwnEntry(index, distance, reply, [], stackOf(rejection)));
     return call.toEntry([distance, reply]);
+  }
+
+  #canLog(call: LoggedCall, fields: unknown[], context: RunContext): boolean {
+    try {
+      return context.validateSize(call.toEntry(fields).length) === undefined;
+    } catch {
+      // A custom codec may have its own limits. The caller still gets a rejection, with fewer details.
+      return false;
+    }
   }
 
   #appended(entry: OwnEntry): void {

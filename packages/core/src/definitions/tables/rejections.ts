@@ -27,15 +27,23 @@ export function toLogged({ cause, message }: CommandRejectedError, format: Forma
     const code = keptCodeOf(keepCode({}, cause));
     if (code !== undefined) logged.code = format.copy(code, 'code') as KeptCode;
   });
-  for (const key of new Set(['name', ...Object.keys(cause)])) {
+  const keys = new Set(['name']);
+  attempt(() => Object.keys(cause).forEach((key) => keys.add(key)));
+  for (const key of keys) {
     attempt(() => {
       const value: unknown = notFields.has(key) ? undefined : Reflect.get(cause, key);
-      if (value === undefined || (key === 'name' && value === 'Error')) return;
+      if (value === undefined || (key === 'name' && (typeof value !== 'string' || value === 'Error'))) return;
       fields[key] = format.copy(value, key);
       logged.fields = fields;
     });
   }
   return logged;
+}
+
+export function stackOf({ cause }: CommandRejectedError): unknown {
+  let stack: unknown;
+  attempt(() => (stack = Object(cause).stack));
+  return stack;
 }
 
 function attempt(copy: () => void): void {
@@ -46,18 +54,21 @@ function attempt(copy: () => void): void {
   }
 }
 
-/** For a rejection that would not fit in an entry. */
-export function shortened({ code, error }: LoggedRejection): LoggedRejection {
+/** What to log instead of a rejection that is too large, or that the codec cannot encode, in order of preference. */
+export function fallbacksOf({ code, error }: LoggedRejection): LoggedRejection[] {
   const keepsCode = code !== undefined && String(code).length <= MAX_SHORT_LENGTH;
   const text = error.length > MAX_SHORT_LENGTH ? `${error.slice(0, MAX_SHORT_LENGTH)}...` : error;
-  return { error: text, ...(keepsCode && { code }) };
+  return [{ error: text, ...(keepsCode && { code }) }, { error: 'the command threw an error that cannot be logged' }];
 }
 
 /** Only the leader has the `stack` of the thrown value. */
 export function fromLogged({ code, error, fields }: LoggedRejection, stack: unknown): CommandRejectedError {
   const cause = new (builtIn.find(({ name }) => name === fields?.['name']) ?? Error)(error);
-  const { name = cause.name, ...others } = fields ?? {};
+  // The fields may come from a caller, so nothing may depend on them. An error here would stop every member.
+  const rejection = new CommandRejectedError(cause);
+  const { name: given, ...others } = fields ?? {};
+  const name = typeof given === 'string' ? given : cause.name;
   Object.assign(cause, others, name !== cause.name && { name }, code !== undefined && { code });
-  cause.stack = typeof stack === 'string' ? stack : `${String(name)}: ${error}`;
-  return keepCode(new CommandRejectedError(cause), cause);
+  cause.stack = typeof stack === 'string' ? stack : `${name}: ${error}`;
+  return keepCode(rejection, cause);
 }

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { RowEncoding } from '../../node/machine/row-log.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
+import { findDifference } from '../../serializer/difference.js';
 import { JsonWriter } from '../../serializer/json-writer.js';
 import { allocateShared } from '../../util/shared-memory.js';
 import { describeThrown } from '../../util/thrown.js';
@@ -50,6 +51,7 @@ export class LoggedCall {
   readonly #start: number;
   /** Whether the command is short and plain JSON, which the entry can include as it is. */
   #isPlain = false;
+  #isCustom = false;
   name = '';
 
   /** The command begins at `start`. The entry keeps the bytes before it. */
@@ -61,6 +63,7 @@ export class LoggedCall {
 
   /** Sets `name`, and returns the arguments. */
   decode(encoding: RowEncoding): unknown[] {
+    this.#isCustom = encoding === 'custom';
     const bytes = this.#data.subarray(this.#start);
     const call = this.#format.decode(bytes) as unknown[];
     this.name = String(call[0]);
@@ -71,7 +74,22 @@ export class LoggedCall {
   /** `fields` is the part of the entry after the call. */
   toEntry(fields: readonly unknown[]): Uint8Array {
     const plain = this.#isPlain ? this.#toPlainEntry(fields) : undefined;
-    return this.#withPrefix(plain ?? this.#format.encode([ROWS, this.#copy(), ...fields], 'entry'));
+    if (plain !== undefined) return this.#withPrefix(plain);
+    const entry = this.#format.encode([ROWS, this.#copy(), ...fields], 'entry');
+    if (this.#isCustom) this.#checkDecoding(entry, fields);
+    return this.#withPrefix(entry);
+  }
+
+  /** A custom codec may preserve a value on its own, but not inside an array. Its members would store something else. */
+  #checkDecoding(entry: Uint8Array, fields: readonly unknown[]): void {
+    const format = this.#format;
+    const decoded = (format.decode(entry) as unknown[]).slice(2);
+    const values = valuesOf(decoded);
+    const index = valuesOf(fields).findIndex((value, at) => findDifference(value, values[at], '') !== undefined);
+    if (index < 0) return;
+    throw new InvalidArgumentError(
+      `cannot log the ${index === 0 ? 'result' : 'changes'} of ${this.name}: the codec changes a value that is nested in an array, and replicate: 'rows' needs a codec that preserves values at any depth`,
+    );
   }
 
   /** The leader limits a cluster's throughput, and the codec would take a quarter of its time for a small command. */
@@ -109,6 +127,11 @@ export class LoggedCall {
     all.set(entry, this.#start);
     return all;
   }
+}
+
+/** The application's values in the fields of an entry with whole rows: the result, and then each row. */
+function valuesOf([, reply, ...writes]: readonly unknown[]): unknown[] {
+  return [(reply as Reply).result, ...writes.filter(Array.isArray).map(([row]) => row)];
 }
 
 /** Throws unless a custom codec can hold the entry of a rejection. Otherwise, a leader could find itself with nothing to append. */

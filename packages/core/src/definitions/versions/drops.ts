@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { SortedPages } from '../keyed/sorted-pages.js';
 import type { Model, Store } from '../model.js';
-import { idOf } from '../keyed/row-ids.js';
+import { idOf, tableOf } from '../keyed/row-ids.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
 
@@ -34,7 +34,16 @@ export function tablesLosingRows(before: Model, model: Model, store: Store): str
   return names.filter((name) => !model.schema!.tables.has(name) && hasRow(store.items(), name));
 }
 
-export function hasRow(items: Items, table: string): boolean {
+/** The tables that have rows, whether or not a definition knows them. */
+export function storedTables(items: Items): string[] {
+  const tables: string[] = [];
+  const firstFrom = (id: string): string | undefined => new SortedPages(items).range(id, undefined).next().value?.key;
+  // `0` is the character after the `/` of an id.
+  for (let id = firstFrom(''); id !== undefined; id = firstFrom(`${tableOf(id)}0`)) tables.push(tableOf(id));
+  return tables.filter((table) => hasRow(items, table));
+}
+
+function hasRow(items: Items, table: string): boolean {
   const prefix = idOf(table, '');
   try {
     for (const item of new SortedPages(items).range(prefix, undefined)) {

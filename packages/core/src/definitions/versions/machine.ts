@@ -17,7 +17,7 @@ import { attachAlarms } from '../alarms/scheduler.js';
 import type { Alarms } from '../alarms/scheduler.js';
 import { commandVersionsOfChain, namesOf, versionOf, versionOmittingAlarm } from './chain.js';
 import type { Chain } from './chain.js';
-import { hasRow } from './drops.js';
+import { storedTables } from './drops.js';
 import { withHeader } from './snapshot.js';
 import { VersionedState } from './state.js';
 
@@ -183,7 +183,8 @@ function rowLogOf(chain: Chain, state: VersionedState): RowLog {
     isActive: () => state.version > 0 && state.store.rowLog !== undefined,
     run: (data, start, context) => state.store.rowLog!.run(data, start, context),
     discard: () => state.store.rowLog?.discard(),
-    hasRows: (table) => state.model.schema !== undefined && hasRow(state.store.items(), table),
+    activeTables: () => [...(state.model.schema?.tables.keys() ?? [])],
+    storedTables: () => (state.model.rowEncoding === undefined ? [] : storedTables(state.store.items())),
   };
 }
 

@@ -4,6 +4,7 @@ import type { RecoveryContext } from '../../state-machine.js';
 import type { Configuration, LogIndex, SnapshotMeta } from '../../types.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
+import { checkRestoredTables } from '../runner/renamed-tables.js';
 import type { SnapshotsHost } from '../snapshots/host.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 import { FirstSnapshot } from './first-snapshot.js';
@@ -111,7 +112,10 @@ export class Founder {
       if (this.#first.storedIndex !== meta.index) {
         // From here on, the state belongs to the new cluster.
         installer.hideMachine();
-        if (backup !== undefined) await backup.loadInto(machine);
+        if (backup !== undefined) {
+          await backup.loadInto(machine);
+          if (machine.traits.rowLog !== undefined) checkRestoredTables(machine.traits.rowLog);
+        }
         this.#switchVersion(meta.configuration, backup);
         await this.#first.store(meta, context).catch((error: unknown) => {
           // Local reads are now the only way to save the data.

@@ -21,8 +21,10 @@ export interface RowLog {
   run(data: Uint8Array, start: number, context: RunContext): Uint8Array | Promise<void>;
   /** Forgets the writes that have not been applied. */
   discard(): void;
-  /** Whether the applied state has a row of this table, even if this release does not define it. */
-  hasRows(table: string): boolean;
+  /** The tables that the active version defines. */
+  activeTables(): readonly string[];
+  /** The tables with applied rows, including those that this release does not define. Empty if commands are logged. */
+  storedTables(): readonly string[];
 }
 
 export interface RunContext {

@@ -4,17 +4,15 @@ import type { NodeId } from '../../types.js';
 import { decodeTables } from '../commands/command-names.js';
 import type { RowLog } from '../machine/row-log.js';
 
-/**
- * Returns an error if this release seems to rename a table without a version. Its commands would find no rows, and could
- * for example sell every seat again. A release that only lacks a table is a rollback, and keeps that table's rows.
- *
- * Call this once the node has caught up. `own` is its record for `Configuration.commandNames`.
- */
+// After a table is renamed without a version, its commands find no rows, and could for example sell every seat again. A release
+// that only lacks a table is a rollback, and keeps that table's rows.
+
+/** Call this once the node has caught up. `own` is its record for `Configuration.commandNames`. */
 export function validateTables(raft: Raft, rows: RowLog, id: NodeId, own: string): InvalidArgumentError | undefined {
   for (const record of recordsBefore(raft, id, own)) {
     const tables = decodeTables(record);
-    const removed = tables.find((table) => !rows.tables.includes(table) && rows.hasRows(table));
-    const added = rows.tables.find((table) => !tables.includes(table));
+    const removed = unknownTables(rows).find((table) => tables.includes(table));
+    const added = rows.activeTables().find((table) => !tables.includes(table));
     if (removed !== undefined && added !== undefined)
       return new InvalidArgumentError(
         `this release removes the table ${removed}, which has rows, and adds the table ${added}; the data is unchanged, so keep ${removed} in the definition, or add a version that drops it`,
@@ -23,9 +21,26 @@ export function validateTables(raft: Raft, rows: RowLog, id: NodeId, own: string
   return undefined;
 }
 
-/** A leader records its own release before it has applied its log, so the latest records may already describe this one. */
+/** A backup does not list its release's tables, so any table without rows may be the new name. */
+export function checkRestoredTables(rows: RowLog): void {
+  const stored = rows.storedTables();
+  const [removed] = unknownTables(rows);
+  const added = rows.activeTables().find((table) => !stored.includes(table));
+  if (removed === undefined || added === undefined) return;
+  throw new InvalidArgumentError(
+    `the backup has rows of the table ${removed}, which this release lacks, and none of the table ${added}; if ${removed} was renamed, add a version that moves its rows, and otherwise add ${removed} to the definition again`,
+  );
+}
+
+const unknownTables = (rows: RowLog): string[] => rows.storedTables().filter((table) => !rows.tables.includes(table));
+
+/**
+ * Returns this member's previous record. Only a new member uses those of the others, because a member that is down may be several
+ * releases behind. A leader records its own release before it has applied its log, so the latest record may already be `own`.
+ */
 function recordsBefore(raft: Raft, id: NodeId, own: string): string[] {
   let { configuration, index } = raft.configurationAt(raft.lastIndex);
   while (configuration.commandNames?.[id] === own) ({ configuration, index } = raft.configurationAt(index - 1));
-  return Object.values(configuration.commandNames ?? {});
+  const { commandNames = {} } = configuration;
+  return Object.hasOwn(commandNames, id) ? [commandNames[id]!] : Object.values(commandNames);
 }

@@ -79,6 +79,46 @@ describe('a table that a release lacks', () => {
     expect(await t.read('1', (db) => db.b.get('x').n)).toBe(1);
   });
 
+  test('does not stop a later release because a member is down with the release that had it', async () => {
+    const t = await startRows(after);
+    await t.propose('1', keep);
+    await t.stop('3');
+    for (const next of [before, rows(withTables('a', 'ab'))]) for (const id of ['1', '2']) await t.restart(id, next);
+    expect(await t.propose('1', add)).toBe(1);
+    expect(t.logged('node_failed')).toEqual([]);
+  });
+
+  test('does not prevent the rollback to a release whose previous version has a dropped table', async () => {
+    const t = await startRows(rows(withTables('a', 'ab')), ['1']);
+    const previous = rows(withTables('a', 'ab'));
+    const dropping = rows({ version: 2, previous, migrate: { ab: 'drop' }, ...withTables('a') });
+    await t.restart('1', dropping);
+    await t.restart('1', rows({ version: 2, ...withTables('a', 'b') }));
+    await t.propose('1', keep);
+    await t.restart('1', dropping);
+    expect(t.logged('node_failed')).toEqual([]);
+  });
+
+  test.each([
+    [['a', 'renamed'], 'the backup has rows of the table b, which this release lacks, and none of the table renamed'],
+    [['a'], undefined],
+  ])('in a backup is refused only if it may have been renamed: %s', async (names, message) => {
+    const t = await startRows(after, ['1']);
+    await t.propose('1', (db) => void [keep(db), add(db)]);
+    const chunks: Uint8Array[] = [];
+    await t.run(
+      (async () => {
+        for await (const chunk of t.node('1').backup()) chunks.push(chunk);
+      })(),
+    );
+    const restoreFrom = async function* () {
+      yield* chunks;
+    };
+    await t.restart('1', rows(withTables(...names)), { isWiped: true, own: { restoreFrom } });
+    if (message === undefined) expect(await t.read('1', count)).toBe(1);
+    else expect(t.logged('node_failed')).toMatchObject([{ message: expect.stringContaining(message) }]);
+  });
+
   test('may be replaced while it is empty, and after a version has dropped it', async () => {
     const t = await startRows(after, ['1']);
     const renamed = rows(withTables('a', 'ab'));
@@ -125,6 +165,50 @@ describe('a version', () => {
     await t.expectHealthy();
     const lossy = { ...custom(), decode: () => [] };
     expect(() => rows({ codec: lossy })).toThrow('needs a codec that preserves any JSON value');
+  });
+});
+
+describe('a custom codec', () => {
+  const json = custom();
+
+  test('that preserves a class only at the top level rejects the command', async () => {
+    class Cart {
+      readonly #items: string[];
+      constructor(items: string[]) {
+        this.#items = items;
+      }
+      get items() {
+        return this.#items;
+      }
+    }
+    const revive = (value: Row) => (value?.$cart ? new Cart(value.$cart) : value);
+    const codec = {
+      encode: (value: unknown) => json.encode(value instanceof Cart ? { $cart: value.items } : value),
+      decode: (bytes: Uint8Array) => revive(json.decode(bytes)),
+    };
+    const t = await startRows(rows({ codec }));
+    await expect(t.propose('1', (db) => void db.a.set('x', new Cart(['book'])))).rejects.toThrow(
+      'cannot log the changes',
+    );
+    await expect(t.propose('1', () => new Cart(['book']))).rejects.toThrow('cannot log the result of run');
+    expect(await t.propose('2', (db) => db.a.get('x') ?? null)).toBe(null);
+  });
+
+  test.each([
+    ['long', 'x'.repeat(300), 'x'.repeat(200)],
+    ['not ASCII', 'é', 'cannot be logged'],
+  ])('that cannot encode a rejection that is %s does not stop the leader', async (_, text, expected) => {
+    function encode(value: unknown) {
+      if (JSON.stringify(value).length > 500 || JSON.stringify(value).includes('é'))
+        throw new RangeError('unsupported');
+      return json.encode(value);
+    }
+    const t = await startRows(rows({ codec: { ...json, encode } }));
+    const reject = () => {
+      throw Object.assign(new Error(text), { text });
+    };
+    await expect(t.propose(t.followers()[0], reject)).rejects.toThrow(expected);
+    await t.expectHealthy();
   });
 });
 

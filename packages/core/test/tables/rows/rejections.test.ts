@@ -61,9 +61,19 @@ test('callers on all members get the same error, with its name, code and fields'
   }
 });
 
+function fail(): never {
+  throw new Error('not readable');
+}
+
 test.each([
   ['a string', 'plain', { message: 'plain' }],
   ['an object', { code: 7, message: 'odd', cause: 1 }, { message: 'odd', cause: { code: 7, cause: 1 } }],
+  ['an object whose name is not a string', { message: 'odd', name: { toString: 1 }, toString: 2 }, { message: 'odd' }],
+  [
+    'a proxy that throws',
+    new Proxy({}, { get: fail, ownKeys: fail }),
+    { message: expect.stringContaining('not an Error') },
+  ],
   ['null', null, { message: expect.stringContaining('null') }],
   ['a long message', Object.assign(new Error('x'.repeat(9000)), { code: 'C' }), { cause: { code: 'C' } }],
   ['a large field', Object.assign(new Error('short'), { rows: 'x'.repeat(9000) }), { message: 'short' }],

@@ -85,9 +85,13 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
     await run(node(id).stop());
     disk.createSnapshot = createSnapshot;
   }
-  async function restart(id: string, next: Release, { isCrash = false, isWiped = false } = {}): Promise<void> {
+  async function restart(
+    id: string,
+    next: Release,
+    { isCrash = false, isWiped = false, own = {} } = {},
+  ): Promise<void> {
     await stop(id, { isCrash });
-    const member = await cluster.recreate(id, options(id, clock, next), isWiped ? storage() : undefined);
+    const member = await cluster.recreate(id, { ...options(id, clock, next), ...own }, isWiped ? storage() : undefined);
     await run(member.node.start());
     await clock.advance(2500);
   }
