@@ -10,6 +10,7 @@ import { joinCluster, saveBackup } from '../src/index.js';
 import { storage } from './storage-command.js';
 import { freePeers, temporaryDirectory } from './support.js';
 
+// oxlint-disable-next-line typescript/no-explicit-any -- the definition's type depends on its codec.
 const codecs: Record<string, Codec<any> | undefined> = {
   JSON: undefined,
   structuredCodec: structuredCodec(),
