@@ -216,7 +216,7 @@ export const bugs = {
   'a campaign does not wake quiescent followers': {
     violates: 'recovery',
     file: 'receive.ts',
-    replace: 'wakeForMessage(state, message);',
-    with: "if (message.type !== 'requestVote') wakeForMessage(state, message);",
+    replace: 'dispatch(state, message);',
+    with: "dispatch(state, message); if (message.type === 'requestVote') return;",
   },
 } as const satisfies Record<string, Bug>;

@@ -172,6 +172,6 @@ function checkName(functions: object, name: unknown): void {
   if (Object.hasOwn(functions, name as string)) return;
   const known = Object.keys(functions).join(', ');
   throw new InvalidArgumentError(
-    `unknown function ${String(name)}; this release of the state machine defines: ${known}`,
+    `unknown function ${String(name)}; this version of the state machine defines: ${known}`,
   );
 }
