@@ -1,5 +1,6 @@
 import { type Call, type Caller, type CallHandler, InvalidArgumentError, OverloadedError, RaftError } from '@raft/core';
 import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { namesInBatch } from '../wire/batch.js';
 import { type ParsedRequest, parseRequest } from '../wire/request.js';
 import { encodeError } from '../wire/response.js';
 import { autopilotRoute } from './autopilot-route.js';
@@ -8,6 +9,8 @@ import type { ServiceContext } from './context.js';
 import type { HeldResult } from './held-results.js';
 import { discarded, ResultWindow, type WindowedCall } from './result-window.js';
 import { describeService, type Route, type Routes, shortResponseBytes } from './route.js';
+
+const noNames: readonly number[] = [];
 
 interface ReceivedCall extends QueuedCall, WindowedCall {
   /** Undefined if the request is malformed or has no route. */
@@ -60,6 +63,8 @@ export function callHandler(
     const session = request?.session;
     const isSingle = isOrdered && route.countOf === undefined;
     const held = isSingle && session !== undefined ? window?.held.get(session) : undefined;
+    const takesSlots = window !== undefined && held === undefined && isPaced;
+    const names = takesSlots && route!.takeHeld !== undefined ? namesOf(request!) : noNames;
     const received: ReceivedCall = {
       call,
       session,
@@ -69,7 +74,8 @@ export function callHandler(
       isUrgent,
       window,
       held,
-      slots: window === undefined || held !== undefined || !isPaced ? 0 : slotsOf(request!, requests, window),
+      names,
+      slots: takesSlots ? slotsOf(request!, names, window) : 0,
       blockedMs: 0,
       startedAt: 0,
       isCanceled: false,
@@ -165,7 +171,7 @@ export function callHandler(
           fail(error);
         }
         if (held === undefined) window?.finish(received, bytes);
-        else window!.finishBatch(received, received.requests, bytes ?? 0, held);
+        else window!.finishBatch(received, bytes ?? 0, held);
       },
       (error: unknown) => {
         fail(error);
@@ -189,8 +195,17 @@ export function callHandler(
 }
 
 /** Any other batch counts as one result, because its reply is trimmed. */
-function slotsOf(request: ParsedRequest<Route>, commands: number, window: ResultWindow<ReceivedCall>): number {
-  return request.type.takeHeld === undefined ? Number(mayBeLarge(request)) : window.slotsOfBatch(commands);
+function slotsOf(request: ParsedRequest<Route>, names: readonly number[], window: ResultWindow<ReceivedCall>): number {
+  return request.type.takeHeld === undefined ? Number(mayBeLarge(request)) : window.slotsOfBatch(names);
+}
+
+function namesOf({ body }: ParsedRequest<Route>): readonly number[] {
+  try {
+    return namesInBatch(body);
+  } catch {
+    // The error recurs when the call starts, and no command runs.
+    return noNames;
+  }
 }
 
 function mayBeLarge({ type: route, body }: ParsedRequest<Route>): boolean {

@@ -35,6 +35,8 @@ export interface WindowedCall {
   readonly session: OrderedPosition | undefined;
   /** The number of slots that the request takes: one for each result that may be large, or `slotsOfBatch`. */
   readonly slots: number;
+  /** See `namesInBatch`. Empty unless the request is a `propose_batch` that takes slots. */
+  readonly names: readonly number[];
   /** Set if the request is the retry of a command whose result is held. */
   readonly held: Promise<unknown> | undefined;
   /** Milliseconds that the command waited for the window. */
@@ -66,6 +68,8 @@ export class ResultWindow<Request extends WindowedCall> {
   #unsentBytes = 0;
   /** The slots of the commands that have started and have no result yet. */
   #running = 0;
+  /** The number of those commands that are in batches. */
+  #runningBatched = 0;
   #expectedBytes = initialExpectedBytes;
   readonly #width = new WindowWidth();
   /** This never shrinks, because the commands that a wide window has started may still be running. */
@@ -80,10 +84,10 @@ export class ResultWindow<Request extends WindowedCall> {
   }
 
   /** The slots of a `propose_batch`. */
-  slotsOfBatch(commands: number): number {
-    const width = this.#width.at(this.#clock.now());
-    this.#maxBytes = Math.max(this.#maxBytes, width * baseMaxBytes);
-    return Math.ceil(commands / width);
+  slotsOfBatch(names: readonly number[]): number {
+    const slots = this.#width.slotsOf(names, this.#clock.now());
+    if (slots > 0) this.#maxBytes = Math.max(this.#maxBytes, Math.ceil(names.length / slots) * baseMaxBytes);
+    return slots;
   }
 
   /** Starts a command now or later. Call {@link finish} once it has an outcome. */
@@ -97,6 +101,7 @@ export class ResultWindow<Request extends WindowedCall> {
   finish(command: Request, bytes: number | undefined): void {
     const count = command.slots;
     this.#running -= count;
+    this.#runningBatched -= command.names.length;
     if (bytes !== undefined && count > 0)
       this.#expectedBytes = Math.floor(Math.max(minExpectedBytes, bytes / count, this.#expectedBytes * decay ** count));
     this.#startBlocked();
@@ -111,15 +116,15 @@ export class ResultWindow<Request extends WindowedCall> {
     for (const result of results) this.held.add(batch, result, timeoutMs);
   }
 
-  /** Like {@link finish}, for a `propose_batch` of `commands`. It waits for the results that the response has left out. */
-  finishBatch(batch: Request, commands: number, bytes: number, held: readonly HeldResult[]): void {
+  /** Like {@link finish}, for a `propose_batch`. It waits for the results that the response has left out. */
+  finishBatch(batch: Request, bytes: number, held: readonly HeldResult[]): void {
     const finish = (sizes: readonly number[]): void => {
       const now = this.#clock.now();
       this.#width.record(now, {
-        commands,
+        names: batch.names,
         tookMs: now - batch.startedAt,
         hasLargeResult: sizes.some((size) => size > maxBatchedResultBytes),
-        isBusy: this.#blocked.size > 0 || this.#running * this.#width.at(now) > maxSlots,
+        isBusy: this.#blocked.size > 0 || this.#runningBatched > maxSlots,
       });
       this.finish(
         batch,
@@ -177,6 +182,7 @@ export class ResultWindow<Request extends WindowedCall> {
 
   #run(command: Request): void {
     this.#running += command.slots;
+    this.#runningBatched += command.names.length;
     command.startedAt = this.#clock.now();
     this.#start(command);
   }

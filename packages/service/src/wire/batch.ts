@@ -19,6 +19,9 @@ export const batchTag = 0x10a;
 export const proposeBatchTag = 0x152;
 const elementTag = 0x0a;
 const firstIndexTag = 0x10;
+const bracket = 0x5b;
+const quote = 0x22;
+const maxNameBytes = 64;
 
 /** The most commands in one batch, which is also the most that a session may have unacknowledged. */
 export const maxBatchCommands = 1024;
@@ -64,6 +67,34 @@ export function countBatch(body: Uint8Array): number {
     reader.skip(tag % 8);
   }
   return Math.max(1, count);
+}
+
+/**
+ * Returns a hash of each command's name in a `propose_batch`, without decoding the commands. It is 0 for a command that does not
+ * begin like the JSON of a call. Throws {@link DecodeError}.
+ */
+export function namesInBatch(body: Uint8Array): number[] {
+  const reader = new WireReader(body);
+  const names: number[] = [];
+  while (!reader.done && names.length < maxProposeBatchCommands) {
+    const tag = reader.varint();
+    if (tag === elementTag) names.push(nameHash(body, reader.span(), reader.position));
+    else reader.skip(tag % 8);
+  }
+  return names;
+}
+
+function nameHash(bytes: Uint8Array, start: number, end: number): number {
+  // Skip the tag and the length of the ProposeRequest and of its command, which are varints.
+  let at = start;
+  for (let varints = 0; varints < 4 && at < end; at++) if (bytes[at]! < 0x80) varints++;
+  // A call with special values has one byte before its JSON.
+  if (bytes[at] !== bracket) at++;
+  if (at + 1 >= end || bytes[at] !== bracket || bytes[at + 1] !== quote) return 0;
+  const last = Math.min(end, at + maxNameBytes);
+  let hash = 1;
+  for (at += 2; at < last && bytes[at] !== quote; at++) hash = (hash * 31 + bytes[at]!) & 0xff_ffff;
+  return hash;
 }
 
 /** Returns the commands of a BatchRequest as views. Throws {@link DecodeError} and {@link InvalidArgumentError}. */

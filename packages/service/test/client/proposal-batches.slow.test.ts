@@ -18,7 +18,7 @@ async function setUp(options: Partial<ClientOptions> = {}) {
   const node = await (await startCluster(counter, { bootstrap: { 1: '1' } })).leader();
   const service = nodeService(node);
   const world = {
-    /** The number of commands in each request, except for fetches of held results. */
+    /** The number of commands in each request. */
     sizes: [] as number[],
     isOldServer: false,
     exportAll: (count: number) => Promise.all(times(count, 0).map(() => client.propose(['export'], patient))),
@@ -36,7 +36,6 @@ async function setUp(options: Partial<ClientOptions> = {}) {
     if (world.isOldServer && kvV1.Request.decode(call.payload).proposeBatch) call.fail('unknown request type');
     else service(Object.assign(call, { whenRoom: (_: number, ready: () => void) => void setImmediate(ready) }));
   };
-  let batchedThrough = 0;
   const connector: Connector = {
     connect() {
       let connection = new LocalChannel(handler);
@@ -46,10 +45,7 @@ async function setUp(options: Partial<ClientOptions> = {}) {
         async request(payload, limits) {
           const request = kvV1.Request.decode(payload);
           const size = request.propose ? 1 : (request.proposeBatch?.requests?.length ?? 0);
-          // On a busy machine, the node may pause inside any batch, and the client then fetches the remaining results.
-          const isFetch = size === 1 && (request.session?.sequence ?? Infinity) <= batchedThrough;
-          if (size > 1) batchedThrough = Math.max(batchedThrough, Number(request.session!.sequence) + size - 1);
-          if (size > 0 && !isFetch) world.sizes.push(size);
+          if (size > 0) world.sizes.push(size);
           if (!world.breaksBefore(request)) return connection.request(payload, limits);
           connection.close();
           connection = new LocalChannel(handler);

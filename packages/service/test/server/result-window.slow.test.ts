@@ -146,10 +146,10 @@ it('counts the results of batches, but only those that fit in the response', asy
 });
 
 /** A `propose_batch` of `count` commands. */
-const proposeBatch = (sequence: number, count: number, firstUnacknowledged = 1): Uint8Array =>
+const proposeBatch = (sequence: number, count: number, firstUnacknowledged = 1, command = 'c'): Uint8Array =>
   encodeBatch(
     { timeoutMs: 5000, session: { id: 1, sequence, firstUnacknowledged } },
-    times(count, proposal('c')),
+    times(count, proposal(command)),
     proposeBatchTag,
   );
 
@@ -162,16 +162,16 @@ it('counts each command of a propose_batch', async () => {
 
 describe('after many small results in batches', () => {
   /** Keeps `inFlight` batches of 64 commands in flight until `smallResults` have returned, and then lets the rest end. */
-  async function widened(smallResults: number, { inFlight = 4, tookMs = 0 } = {}) {
+  async function widened(smallResults: number, { inFlight = 4, tookMs = 0, first = 'c' } = {}) {
     const world = setUp(small);
     const waiting: ((result: Uint8Array) => void)[] = [];
     world.node.onPropose = () => new Promise((resolve) => waiting.push(resolve));
     let sequence = 1;
     /** Returns how many commands have started. */
-    async function sendBatches(count: number): Promise<number> {
+    async function sendBatches(count: number, command = first): Promise<number> {
       const before = world.node.proposed.length;
       for (let sent = 0; sent < count; sent++, sequence += 64) {
-        world.send(proposeBatch(sequence, 64));
+        world.send(proposeBatch(sequence, 64, 1, command));
         await new Promise(setImmediate);
       }
       return world.node.proposed.length - before;
@@ -205,6 +205,16 @@ describe('after many small results in batches', () => {
     const { clock, sendBatches } = await widened(7168, load);
     await clock.advance(pauseMs);
     expect(await sendBatches(20)).toBe(128);
+  });
+
+  it.each([
+    ['["add",2]', 1024],
+    ['["report",1]', 128],
+    ['["addAll",1]', 128],
+    ['raw', 128],
+  ])('of the command add, %s may run %i times', async (command, running) => {
+    const { sendBatches } = await widened(7168, { first: '["add",1]' });
+    expect(await sendBatches(20, command)).toBe(running);
   });
 
   it('single commands are still limited to 128', async () => {

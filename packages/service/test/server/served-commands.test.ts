@@ -19,13 +19,14 @@ async function start<Command, Result, Query, Answer>(
   machine: () => StateMachine<Command, Result, Query, Answer>,
   {
     size = 1,
+    delayMs = 0.5,
     options = {},
     wrap = (node: ServedNode) => node,
     clock = virtualClock({ holdDeferred: true }),
     warmUp = [] as unknown,
   } = {},
 ) {
-  const network = memoryNetwork({ clock, faults: { delayMs: { min: 0.5, max: 0.5 } } });
+  const network = memoryNetwork({ clock, faults: { delayMs: { min: delayMs, max: delayMs } } });
   const ids = Array.from({ length: size }, (_, at) => String(at + 1));
   async function done<T>(promise: Promise<T>): Promise<T> {
     const outcome = watch(promise);
@@ -76,14 +77,27 @@ describe('a slow command', () => {
 
   it.each([
     { before: 40, eachMs: 50, atLeast: 37 },
-    // The node applies 16 commands before it notices that they are slow.
-    { before: 20, eachMs: 1, atLeast: 16 },
+    // A batch is split only after 250 ms, and the node applies 4 commands before it notices that they are slow.
+    { before: 40, eachMs: 8, atLeast: 32 },
   ])('does not delay the $before commands of $eachMs ms before it in its batch', async (each) => {
     const { clock, client } = await batching(1);
     const calls = [...times(each.before, each.eachMs), 6000].map((ms) => watch(client.propose(['add', ms])));
     await clock.advance(2400);
     const early = calls.slice(0, each.atLeast);
     expect(early.map(({ value }) => value)).toEqual(early.map((_, at) => 61 + at));
+  });
+
+  it('needs no request per command if its batch takes less than 250 ms', async () => {
+    const clock = virtualClock({ holdDeferred: true });
+    const work = defineStateMachine({
+      initial: {},
+      commands: { work: (_, ms: number) => clock.stall(ms) },
+      queries: {},
+    });
+    const { burst, done, requests } = await start(work, { clock, warmUp: ['work', 0] });
+    requests.length = 0;
+    await done(burst(times(50, ['work', 4])));
+    expect(requests.map(({ body }) => body)).toEqual(['proposeBatch']);
   });
 
   it.each([
@@ -182,14 +196,14 @@ describe("a client's command", () => {
 
   it('is resent in a new session if its batch commits in parts after the old one has expired', async () => {
     const options = { maxSessions: 1, maxMessageBytes: 200, maxInflightMessages: 1 };
-    const { burst, done, node } = await start(echo, { warmUp, size: 3, options });
+    const { burst, done, node } = await start(echo, { warmUp, size: 3, options, delayMs: 30 });
     await done(node.registerSession());
     expect(await done(burst(times(20, ['echo', 1])))).toEqual(times(20, 1));
   });
 
   it('gets its own result behind an invalid one, in an unordered session whose batch commits in parts', async () => {
     const options = { maxMessageBytes: 200, maxInflightMessages: 1 };
-    const { clock, service } = await start(echo, { warmUp, size: 3, options });
+    const { clock, service } = await start(echo, { warmUp, size: 3, options, delayMs: 30 });
     const { codec, resultCodec } = echo();
     const caller = { token: undefined, nodeId: undefined, logRejection() {} };
     const send = async (request: Uint8Array) => {
