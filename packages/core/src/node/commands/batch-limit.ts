@@ -7,6 +7,8 @@ const MAX_RESULT_BYTES = 4 * 1024 * 1024;
 const MAX_BATCH_MS = 10;
 /** A batch can exceed its limits by one part. */
 const SMALL_PART_COMMANDS = 16;
+/** A definition costs almost nothing per call. With more commands, a sudden burst of slow ones would cause an election. */
+const DEFINITION_PART_COMMANDS = 4;
 
 /**
  * Decides when a batch ends. The cost of a command is known only after it is applied, so the state machine gets a batch
@@ -14,15 +16,17 @@ const SMALL_PART_COMMANDS = 16;
  */
 export class BatchLimit {
   /** The maximum number of commands in the next part. */
-  commands: number = SMALL_PART_COMMANDS;
+  commands: number;
   readonly #clock: Clock;
+  readonly #smallPart: number;
   #allowsLargeParts: boolean;
   #resultBytes = 0;
   #batchStartedAt = 0;
   #partStartedAt = 0;
 
-  constructor(clock: Clock, isPersistent: boolean) {
+  constructor(clock: Clock, isPersistent: boolean, isDefinition: boolean) {
     this.#clock = clock;
+    this.commands = this.#smallPart = isDefinition ? DEFINITION_PART_COMMANDS : SMALL_PART_COMMANDS;
     this.#allowsLargeParts = isPersistent;
   }
 
@@ -48,7 +52,7 @@ export class BatchLimit {
     const timeShare = this.#allowsLargeParts ? 0 : (now - this.#partStartedAt) / MAX_BATCH_MS;
     const share = Math.max(bytes / MAX_RESULT_BYTES, timeShare);
     const fitting = share === 0 ? Number.POSITIVE_INFINITY : Math.floor(results.length / share);
-    const max = this.#allowsLargeParts ? MAX_BATCH_ENTRIES : SMALL_PART_COMMANDS;
+    const max = this.#allowsLargeParts ? MAX_BATCH_ENTRIES : this.#smallPart;
     // Grow only as far as a part has shown to be safe, because the next commands may be very different.
     const grown = Math.max(this.commands, 2 * results.length);
     this.commands = Math.max(1, Math.min(fitting, grown, max));
