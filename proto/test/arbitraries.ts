@@ -153,6 +153,13 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   }),
   fc.record({
     ...header,
+    type: fc.constant('propose' as const),
+    id: integer,
+    commands: fc.array(fc.record({ type: fc.constant<EntryType>(1), data: bytes }), { maxLength: 2 }),
+    timeoutMs: fc.integer({ min: 1 }),
+  }),
+  fc.record({
+    ...header,
     type: fc.constant('proposeResponse' as const),
     id: integer,
     index: integer,

@@ -40,7 +40,7 @@ export interface AttachContext<Command = unknown, Result = unknown> {
     readonly id: NodeId;
     propose(
       command: Command,
-      options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal },
+      options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal; readonly shed?: boolean },
     ): Promise<Result>;
     status(): { readonly role: string; readonly lastIndex: LogIndex };
     on(event: 'role', listener: (event: { readonly role: string }) => void): () => void;

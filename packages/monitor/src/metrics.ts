@@ -102,6 +102,11 @@ export class Metrics {
       ),
       gauge('disk_full', '1 if the disk is full, otherwise 0', ({ diskFull }) => Number(diskFull)),
       gauge(
+        'overloaded',
+        '1 if commands have arrived faster than they complete in the last 10 seconds, otherwise 0',
+        () => Number(instruments.overload.isOverloaded),
+      ),
+      gauge(
         'heap_live_bytes',
         "JavaScript heap in use in the node's thread after the last major garbage collection, or 0",
         () => heapUsage()?.liveBytes ?? 0,

@@ -45,6 +45,12 @@ afterAll(async () => {
   await transport.close();
 });
 
+test('reports an overload', async () => {
+  expect(text).toContain('\nraft_overloaded 0\n');
+  await expect(node.propose(new Uint8Array(1) as never, { waitedMs: 5000 })).rejects.toThrow('overloaded');
+  expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_overloaded 1\n');
+});
+
 test('reports stalled replication', async () => {
   expect(text).toContain('\nraft_replication_stalled 0\n');
   const stalled = { ...node.status(), replicationStalled: true };

@@ -1204,6 +1204,9 @@ export namespace raft {
             /** Propose commands. */
             commands: Uint8Array;
 
+            /** Propose timeoutMs. */
+            timeoutMs: number;
+
             /**
              * Encodes the specified Propose message. Does not implicitly {@link raft.v1.Propose.verify|verify} messages.
              * @param message Propose message or plain object to encode
@@ -1233,6 +1236,9 @@ export namespace raft {
 
                 /** Propose commands */
                 commands?: (Uint8Array|null);
+
+                /** Propose timeoutMs */
+                timeoutMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1684,6 +1684,7 @@ export const raft = $root.raft = (() => {
 
             Propose.prototype.id = 0;
             Propose.prototype.commands = $util.newBuffer([]);
+            Propose.prototype.timeoutMs = 0;
 
             Propose.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1693,6 +1694,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.commands != null && $hasOwn.call(message, "commands") && message.commands.length)
                     writer.uint32(18).bytes(message.commands);
+                if (message.timeoutMs != null && $hasOwn.call(message, "timeoutMs") && $isNonZero(message.timeoutMs))
+                    writer.uint32(24).uint64(message.timeoutMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1735,6 +1738,15 @@ export const raft = $root.raft = (() => {
                                 message.commands = value;
                             else
                                 delete message.commands;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.timeoutMs = value;
+                            else
+                                delete message.timeoutMs;
                             continue;
                         }
                     }

@@ -30,7 +30,7 @@ export interface ProposeOptions extends CallOptions {
    */
   readonly waitedMs?: number | undefined;
   /**
-   * With `false`, the command is accepted even if it is likely to miss its deadline. Use this for small commands that
+   * With `false`, the command is accepted even if the node is overloaded and it is likely to miss its deadline. Use this for small commands that
    * are still useful when they are late, such as a lease renewal. The node's memory limits still apply. Default true.
    */
   readonly shed?: boolean | undefined;

@@ -194,6 +194,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         clock,
         logger,
         calls: this.#calls,
+        overload: this.#instruments.overload,
+        runsCommands: () => this.#lease.traits.rowLog !== undefined,
         encode: (command) => this.#encode([command]),
         submit: (payload, callOptions) => {
           const result = this.#submit(callOptions, false, () => payload);
@@ -260,6 +262,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         calls: this.#calls,
         events: this.#events,
         incidents: this.#incidents,
+        overload: this.#instruments.overload,
         jobs: this.#jobs,
         status: () => this.status(),
         closeSession: (id, options) => this.closeSession(id, options),

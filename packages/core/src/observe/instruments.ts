@@ -1,6 +1,7 @@
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
 import type { RaftNode } from '../node/api.js';
+import { OverloadReport } from '../util/overload-report.js';
 import { mixedVersions, packageVersion } from '../util/package-version.js';
 import type { Connector } from '../transport.js';
 import { Observer } from './observer.js';
@@ -44,6 +45,7 @@ export class Instruments {
   readonly host: InstrumentsHost;
   /** The node uses its storage and its transport through this observer. */
   readonly observer: Observer;
+  readonly overload: OverloadReport;
   /** A state machine sets these when it is attached. */
   machineMetrics: readonly MachineMetric[] = [];
   /** Describes the key-value store for the dashboard, as JSON without values. Set when the store is attached. */
@@ -55,6 +57,7 @@ export class Instruments {
   constructor(host: InstrumentsHost) {
     this.host = host;
     this.observer = new Observer(host);
+    this.overload = new OverloadReport(host.clock, host.logger);
     Object.defineProperty(host.node, INSTRUMENTS, { value: this });
   }
 

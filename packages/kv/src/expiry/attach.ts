@@ -79,7 +79,10 @@ export function attachExpiry(expirations: Expirations, context: AttachContext): 
   lastTicks.set(node, () => {
     if (leadership?.ticker === undefined || expirations.size === 0) return undefined;
     return node
-      .propose(encodeTick(expirations.tickIndex, deadlines.sinceTickMs), { timeoutMs: LAST_TICK_TIMEOUT_MS })
+      .propose(encodeTick(expirations.tickIndex, deadlines.sinceTickMs), {
+        timeoutMs: LAST_TICK_TIMEOUT_MS,
+        shed: false,
+      })
       .catch((error: unknown) => context.logger('debug', 'failed to record elapsed time before stopping', { error }));
   });
 

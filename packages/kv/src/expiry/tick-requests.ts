@@ -85,7 +85,7 @@ export class TickRequests {
     try {
       // The caller may be in the middle of `apply`.
       await Promise.resolve();
-      await node.propose(encodeTick(previousIndex, elapsedMs), { signal: this.#signal });
+      await node.propose(encodeTick(previousIndex, elapsedMs), { signal: this.#signal, shed: false });
       return true;
     } catch (error) {
       logger('debug', 'failed to exchange the elapsed time for leases and TTLs with other members', { error });

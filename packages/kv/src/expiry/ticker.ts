@@ -60,7 +60,10 @@ export class Ticker {
     this.#isProposing = true;
     const elapsedMs = this.#deadlines.sinceTickMs;
     try {
-      const applied = node.propose(encodeTick(this.#expirations.tickIndex, elapsedMs), { signal: this.#signal });
+      const applied = node.propose(encodeTick(this.#expirations.tickIndex, elapsedMs), {
+        signal: this.#signal,
+        shed: false,
+      });
       // The node normally appends the tick in its next step. With fast storage, that step may apply it too.
       this.#noteLog();
       clock.defer(() => this.#noteLog());

@@ -2,9 +2,11 @@ import {
   type Call,
   type Clock,
   defineStateMachine,
+  defineTables,
   type Receiver,
   seededRandom,
   startNode,
+  table,
   type Timer,
   type Transport,
 } from '@raft/core';
@@ -96,10 +98,12 @@ class EventLoop implements Clock {
   }
 }
 
-const counter = (onQuery: () => void, onCommand: (ms: number) => void) =>
+type OnCommand = (ms: number, id?: number) => void;
+
+const counter = (onQuery: () => void, onCommand: OnCommand) =>
   defineStateMachine({
     initial: { count: 0 },
-    commands: { add: (state, ms: number) => (onCommand(ms), ++state.count) },
+    commands: { add: (state, ms: number, id?: number) => (onCommand(ms, id), ++state.count) },
     queries: {
       count: (state) => state.count,
       report: (state, _page: number) => (onQuery(), state.count),
@@ -111,19 +115,38 @@ const counter = (onQuery: () => void, onCommand: (ms: number) => void) =>
     },
   });
 
+const tableCounter = (replicate: 'commands' | 'rows', onCommand: OnCommand) =>
+  defineTables({
+    version: 1,
+    replicate,
+    tables: { counts: table<{ count: number }>() },
+    commands: {
+      add: (db, ms: number, id?: number) => (
+        onCommand(ms, id),
+        ++(db.counts.get('') ?? db.counts.set('', { count: 0 })).count
+      ),
+    },
+    queries: { count: (db) => db.counts.get('')?.count ?? 0 },
+  });
+
 interface BlockingOptions {
+  /** Runs tables in this mode. They have only the query `count`. */
+  readonly replicate?: 'commands' | 'rows';
   readonly size?: number;
   readonly seed?: number;
   readonly service?: ServiceOptions;
 }
 
 /** Real nodes in virtual time, with the default timeouts. Every query but `count` blocks its server. */
-export async function blockingCluster(queryMs: number, { size = 3, seed = 0, service }: BlockingOptions = {}) {
+export async function blockingCluster(
+  queryMs: number,
+  { size = 3, seed = 0, service, replicate }: BlockingOptions = {},
+) {
   const clock = virtualClock({ holdDeferred: true });
   const network = memoryNetwork({ clock });
   const ids = Array.from({ length: size }, (_, at) => String(at + 1));
   const loops = new Map(ids.map((id) => [id, new EventLoop(clock)]));
-  const state = { queryMs, runs: 0, elections: 0 };
+  const state = { queryMs, runs: 0, elections: 0, ran: new Set<number>() };
 
   async function done<T>(promise: Promise<T>): Promise<T> {
     const outcome = watch(promise);
@@ -133,6 +156,8 @@ export async function blockingCluster(queryMs: number, { size = 3, seed = 0, ser
 
   async function start(id: string) {
     const loop = loops.get(id)!;
+    const onCommand: OnCommand = (ms, call = -1) => (state.ran.add(call), loop.block(ms));
+    const machine = counter(() => (state.runs++, loop.block(state.queryMs)), onCommand);
     const node = await startNode({
       id,
       clock: loop,
@@ -140,10 +165,7 @@ export async function blockingCluster(queryMs: number, { size = 3, seed = 0, ser
       bootstrap: Object.fromEntries(ids.map((each) => [each, each])),
       storage: memoryStorage(),
       transport: (identity) => loop.wrap(network.transport(identity)),
-      stateMachine: counter(
-        () => (state.runs++, loop.block(state.queryMs)),
-        (ms) => loop.block(ms),
-      )(),
+      stateMachine: (replicate ? (tableCounter(replicate, onCommand) as unknown as typeof machine) : machine)(),
       service: (started) => nodeService(started, service),
       logger() {},
     });

@@ -252,7 +252,7 @@ class LeaderAlarms {
     try {
       if (attempts.hasThrown || attempts.mayHaveThrown)
         await this.#source.tryOnCopy(key, startedAt, attempts.hasThrown, clock);
-      if (!this.#isStopped) await node.propose(this.#source.commandOf(key));
+      if (!this.#isStopped) await node.propose(this.#source.commandOf(key), { shed: false });
     } catch (error) {
       // A command that waited for a switch may not fit the new version, which has scheduled its own alarms.
       if (this.#isStopped) return;

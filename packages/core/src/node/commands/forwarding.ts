@@ -2,6 +2,7 @@ import type { Raft } from '../../consensus/raft.js';
 import type { ForwardedCommand, Message, ProposeResponse } from '../../messages.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
+import { calleeTimeoutMs } from '../../util/callee-timeout.js';
 import { headerBytes } from '../../util/message-bytes.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import { validateSessionEntry } from '../sessions/entries.js';
@@ -11,6 +12,7 @@ import type { Proposal } from './proposal.js';
 import type { SizeLimits } from './size-limits.js';
 
 export interface ForwardingOptions {
+  readonly runner?: { readonly runsCommands: boolean } | undefined;
   /** Maximum command bytes per message. A message always carries at least one command. */
   readonly maxMessageBytes: number;
   /** Maximum command bytes awaiting the leader's response. Further commands stay queued. */
@@ -28,6 +30,7 @@ const MAX_MESSAGE_COMMANDS = 65_536;
 /** How many retry delays later calls wait for a call that spans messages. The bound matters if a response is lost. */
 const MAX_HOLD_DELAYS = 10;
 const MAX_RESPONSE_TIMEOUT_MS = 5000;
+const MAX_FORWARDED_TIMEOUT_MS = 2 ** 31;
 /** The response timeout allows for a link this slow, so that retries do not pile up behind a large message. */
 const MIN_BYTES_PER_MS = 64;
 
@@ -133,13 +136,14 @@ export class Forwarding {
     const outOfOrder: Proposal[] = [];
     if (this.#heldUntil !== undefined && now >= this.#heldUntil) this.#heldUntil = undefined;
     if (!this.#backoff.maySend(raft, now)) return outOfOrder;
-    const { sizes } = this.#options;
+    const { runner, sizes } = this.#options;
     const batchBytes = raft.leaderId === undefined ? Number.POSITIVE_INFINITY : sizes.batchBytes(raft.leaderId);
     while (queue.size > 0 && this.#heldUntil === undefined) {
       const message = this.#fill(raft.term, queue.list(), batchBytes);
       if (message.outOfOrder.length > 0) queue.take(message.outOfOrder);
       for (const proposal of message.outOfOrder) outOfOrder.push(proposal);
-      const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now);
+      const timeoutMs = runner?.runsCommands === true ? timeoutOf(message, now) : undefined;
+      const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now, timeoutMs);
       if (id === undefined) break;
       queue.take(message.parts.map(({ proposal }) => proposal));
       message.id = id;
@@ -315,6 +319,14 @@ export class Forwarding {
     }
     return parts;
   }
+}
+
+/** The time that the most patient caller has left. The leader can only reject the rest of a message as a whole. */
+function timeoutOf({ parts }: ForwardedMessage, now: number): number | undefined {
+  let leftMs = 1;
+  for (const { proposal } of parts)
+    leftMs = Math.max(leftMs, proposal.mayBeShed ? proposal.call.deadline - now : Infinity);
+  return leftMs > MAX_FORWARDED_TIMEOUT_MS ? undefined : Math.ceil(calleeTimeoutMs(leftMs));
 }
 
 function commandsOf({ parts }: ForwardedMessage): ForwardedCommand[] {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../clock.js';
 import { InvalidArgumentError, OverloadedError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
+import type { OverloadReport } from '../../util/overload-report.js';
 import type { LogIndex } from '../../types.js';
 import type { ProposeOptions } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
@@ -12,7 +13,8 @@ const minBacklogEntries = 1000;
 const maxQueuedShare = 0.5;
 
 /**
- * Rejects commands that are likely to miss their deadline. All other limits in the node are fixed bounds on memory.
+ * Rejects commands that are likely to miss their deadline, before any call has missed one. That is safe only for a backlog of
+ * many commands, or a wait that has been measured. `Backlog` handles fewer and slower commands, after the first miss.
  *
  * Memory bounds alone do not protect latency. Once a full queue takes longer to drain than callers are willing to wait,
  * every command times out with an unknown outcome and the cluster's work is wasted. Rejecting some commands before they
@@ -23,6 +25,7 @@ const maxQueuedShare = 0.5;
  */
 export class LoadShedder {
   readonly #clock: Clock;
+  readonly #overload: OverloadReport;
   /** The last entry that this node appended for one of its callers, as the current leader. */
   #appended: LogIndex = 0;
   /** 0 until the first entry is applied after a start. */
@@ -32,8 +35,9 @@ export class LoadShedder {
   /** Shared by the rejections between two steps, because a stack trace costs more than the rest of a rejection. */
   #error: OverloadedError | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, overload: OverloadReport) {
     this.#clock = clock;
+    this.#overload = overload;
   }
 
   /** Returns the error for a command that is unlikely to finish before its timeout, or whose `waitedMs` is invalid. */
@@ -45,6 +49,7 @@ export class LoadShedder {
     const delayMs = waitedMs + this.#backlogMs();
     if (delayMs > 0 && delayMs > timeoutMs * maxQueuedShare) {
       const message = `the node is overloaded: commands are delayed by ${Math.ceil(delayMs)} ms; try again later`;
+      this.#overload.report(message);
       return (this.#error ??= new OverloadedError(message));
     }
     return undefined;

@@ -78,6 +78,8 @@ export class LoggedProposals {
     for (; at > 0 && (ranges[at - 1] as LoggedRange).index > index; at--) ranges[at] = ranges[at - 1] as LoggedRange;
     ranges[at] = range;
     proposal.next += count;
+    proposal.lastIndex = index + count - 1;
+    proposal.lastTerm = term;
     proposal.isOwn ||= isOwn;
     if (proposal.onAppended !== undefined) reportAppended(proposal.onAppended, index, count);
   }

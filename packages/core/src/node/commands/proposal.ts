@@ -1,5 +1,6 @@
-import { PartialFailureError, RaftError } from '../../errors.js';
-import type { EntryType, LogIndex } from '../../types.js';
+import { CommandRejectedError, PartialFailureError, RaftError } from '../../errors.js';
+import { EntryType } from '../../types.js';
+import type { LogIndex, Term } from '../../types.js';
 import { realTime } from '../../util/real-time.js';
 import type { ProposeOptions, SessionPosition } from '../api.js';
 import type { Payload } from '../calls/payload.js';
@@ -52,6 +53,7 @@ export class Proposal implements PendingCall<void> {
   readonly ordered: SessionPosition | undefined;
   /** Increases with each call, so that a proposal that returns to the queue regains its position. */
   readonly serial: number;
+  readonly mayBeShed: boolean;
   /** Assigned right after construction. */
   call!: TimedCall<void>;
   next = 0;
@@ -60,13 +62,23 @@ export class Proposal implements PendingCall<void> {
   queuedBytes: number | undefined;
   /** Whether this node appended any of the commands, as the leader. */
   isOwn = false;
+  /** Whether the call has expired while some of its commands were waiting in the log. */
+  isAbandoned = false;
+  /** The last entry of the commands that were appended. */
+  lastIndex: LogIndex = 0;
+  lastTerm: Term = 0;
+  /** Only `Admission` uses these, for a call that counts in the backlog. */
+  admission: { ended(proposal: Proposal): void } | undefined;
+  backlogPosition = 0;
+  startedAt = 0;
+  timeoutMs: number = Number.POSITIVE_INFINITY;
   readonly #proposer: Proposer;
   /** For each command, its result, a `Failure` or `PENDING`. */
   readonly #outcomes: unknown[];
   #pending: number;
   #hasFailure = false;
 
-  constructor(payload: Payload, serial: number, { onAppended, session }: ProposeOptions, proposer: Proposer) {
+  constructor(payload: Payload, serial: number, { onAppended, session, shed }: ProposeOptions, proposer: Proposer) {
     this.type = payload.type;
     this.data = payload.data;
     this.versions = payload.versions;
@@ -75,9 +87,16 @@ export class Proposal implements PendingCall<void> {
     const position: OrderedPosition | undefined = session;
     this.ordered = position?.ordered === true ? position : undefined;
     this.serial = serial;
+    this.mayBeShed = shed !== false && payload.type !== EntryType.session;
     this.#proposer = proposer;
     this.#outcomes = payload.data.map(pending);
     this.#pending = payload.data.length;
+  }
+
+  /** Whether the last command has a result, or the state machine has rejected it. */
+  get hasRun(): boolean {
+    const last = this.#outcomes.at(-1);
+    return last instanceof Failure ? last.error instanceof CommandRejectedError : last !== PENDING;
   }
 
   get hasEnded(): boolean {
@@ -145,6 +164,7 @@ export class Proposal implements PendingCall<void> {
   /** Called by `call` when every command has an outcome. */
   resolve(): void {
     const outcomes = this.#outcomes;
+    this.admission?.ended(this);
     this.data = released;
     if (this.#hasFailure) this.#proposer.reject(errorOf(outcomes));
     else this.#proposer.resolve(this.#proposer.wantsArray ? outcomes : outcomes[0]);

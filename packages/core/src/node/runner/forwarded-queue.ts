@@ -1,6 +1,7 @@
 import type { MeasuredCommand } from '../../consensus/extensions/forwarding.js';
 import type { Raft } from '../../consensus/raft.js';
 import type { Propose, ProposeRejection } from '../../messages.js';
+import type { OverloadReport } from '../../util/overload-report.js';
 import { EntryType } from '../../types.js';
 import { headerBytes } from '../../util/message-bytes.js';
 import type { CommandAppender } from '../commands/proposals.js';
@@ -9,6 +10,7 @@ import type { ResolvedOptions } from '../options/resolve-options.js';
 
 interface Host {
   readonly options: ResolvedOptions;
+  readonly overload: OverloadReport;
   readonly raft: Raft;
   readonly sizes: SizeLimits;
 }
@@ -16,6 +18,8 @@ interface Host {
 interface Queued {
   readonly message: Propose;
   readonly bytes: number;
+  /** See `Propose.timeoutMs`. */
+  readonly deadline: number;
   /** The position of the first command that has not been appended. */
   next: number;
 }
@@ -44,7 +48,7 @@ export class ForwardedQueue {
     const bytes = message.commands.reduce((sum, { data }) => sum + data.length + headerBytes, headerBytes);
     if (this.#bytes > 0 && this.#bytes + bytes > options.raft.maxUncommittedBytes)
       return raft.respondToForwarded(message, 0, 'overloaded', now);
-    this.#queue.push({ message, bytes, next: 0 });
+    this.#queue.push({ message, bytes, deadline: now + (received.timeoutMs ?? Number.POSITIVE_INFINITY), next: 0 });
     this.#bytes += bytes;
   }
 
@@ -57,11 +61,15 @@ export class ForwardedQueue {
 
   /** Returns false if some commands have to wait for a later step. */
   #append(queued: Queued, now: number): boolean {
-    const { raft } = this.#host;
+    const { overload, raft } = this.#host;
     const { message, next: first } = queued;
     const commands: readonly MeasuredCommand[] = message.commands;
     let rejection: ProposeRejection | 'wait' | undefined =
       message.term === raft.term ? this.#appender.validate(0) : 'notLeader';
+    if (now >= queued.deadline && (rejection === undefined || rejection === 'wait')) {
+      rejection = 'overloaded';
+      overload.report('forwarded commands wait too long to run, so the excess fails with RAFT_OVERLOADED');
+    }
     if (rejection === undefined && commands.some(({ type }) => type !== EntryType.session)) raft.appendTime(now);
     while (rejection === undefined && queued.next < commands.length) {
       const { data, tooLarge, type } = commands[queued.next]!;

@@ -1,5 +1,6 @@
 import type { ProposalRejection } from '../../consensus/effects.js';
 import type { Raft } from '../../consensus/raft.js';
+import type { OverloadReport } from '../../util/overload-report.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
 import type { Applier } from '../commands/applier.js';
@@ -20,6 +21,7 @@ const SLOW_SHARE = 1 / 5;
 
 export interface RunnerHost {
   readonly options: ResolvedOptions;
+  readonly overload: OverloadReport;
   readonly raft: Raft;
   readonly machine: Pick<LeasedMachine, 'inContext' | 'traits'>;
   readonly sessions: SessionTable;
@@ -64,6 +66,10 @@ export class CommandRunner implements CommandAppender {
   /** Whether the last slow run has not been applied yet. It is the likely cause if this leader is deposed. */
   get hasSlowEntry(): boolean {
     return this.#host.applier.appliedIndex < this.#slowIndex;
+  }
+
+  get runsCommands(): boolean {
+    return this.#rows.isActive();
   }
 
   /** Appends this node's own commands and the forwarded ones. They alternate in going first, so that neither starves. */

@@ -3,6 +3,8 @@ import { InvalidArgumentError, TimeoutError, UnknownOutcomeError } from '../../e
 import type { Logger } from '../../logger.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex } from '../../types.js';
+import { Backlog, CLIENT_SHARE } from '../../util/backlog.js';
+import type { OverloadReport } from '../../util/overload-report.js';
 import type { CallOptions, KeepSessionOptions, Session, SessionPosition } from '../api.js';
 import type { PendingCalls } from '../calls/pending-calls.js';
 import type { Payload } from '../calls/payload.js';
@@ -21,6 +23,9 @@ export interface SessionCallsHost<Command> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly calls: PendingCalls;
+  readonly overload: OverloadReport;
+  /** Whether some version of the definition has `replicate: 'rows'`. */
+  runsCommands(): boolean;
   /** Encodes a command. Throws if it cannot be proposed. */
   encode(command: Command): Payload;
   submit(payload: Payload, options: CallOptions): Promise<unknown>;
@@ -35,11 +40,13 @@ export class SessionCalls<Command, Result> {
   readonly #options: SessionCallsOptions;
   /** Sessions that were opened on this node. */
   readonly #open = new Set<ClientSession<Command, Result>>();
+  readonly #backlog: Backlog;
   #isStopped = false;
 
   constructor(host: SessionCallsHost<Command>, options: SessionCallsOptions) {
     this.#host = host;
     this.#options = options;
+    this.#backlog = new Backlog({ clock: host.clock, share: CLIENT_SHARE, overload: host.overload });
   }
 
   async open(options: CallOptions): Promise<Session<Command, Result>> {
@@ -111,7 +118,9 @@ export class SessionCalls<Command, Result> {
     return {
       clock,
       logger,
-      attemptMs: this.#attemptMs,
+      backlog: this.#backlog,
+      // A new attempt would lose its place among the commands that wait to run, and so might never reach the front.
+      attemptMs: this.#host.runsCommands() ? Number.POSITIVE_INFINITY : this.#attemptMs,
       retryDelayMs: this.#options.electionTimeoutMs.min / 4,
       keepAliveMs: this.#options.sessionTimeoutMs / 3,
       encode,

@@ -2,6 +2,7 @@ import { checkCallOptions } from '../../util/check-options.js';
 import type { Clock, Timer } from '../../clock.js';
 import {
   AbortedError,
+  CommandRejectedError,
   NodeStoppedError,
   OverloadedError,
   ProposalDroppedError,
@@ -12,6 +13,8 @@ import {
 } from '../../errors.js';
 import type { Logger } from '../../logger.js';
 import type { LogIndex } from '../../types.js';
+import { refusalDelayMs } from '../../util/backlog.js';
+import type { Backlog } from '../../util/backlog.js';
 import type { CallOptions, Session, SessionPosition } from '../api.js';
 import { DEFAULT_TIMEOUT_MS } from '../calls/pending-calls.js';
 import type { Payload } from '../calls/payload.js';
@@ -20,6 +23,8 @@ import { MAX_UNACKNOWLEDGED } from './table.js';
 export interface SessionHost<Command, Result> {
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Shared by the sessions of this node. */
+  readonly backlog: Backlog;
   /** Milliseconds before a command with no outcome is retried. This is longer than a leader election takes. */
   readonly attemptMs: number;
   /** Milliseconds to wait before retrying an attempt that was rejected because of overload. */
@@ -69,13 +74,24 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
       const message = `session ${this.id} has too many commands in flight (the limit is ${MAX_UNACKNOWLEDGED}); wait for some to finish, or open another session`;
       throw new OverloadedError(message);
     }
+    const { backlog, clock } = this.#host;
+    const refusal = backlog.check(1, timeoutMs);
+    if (refusal !== undefined) {
+      await this.#host.sleep(refusalDelayMs(timeoutMs), signal);
+      throw refusal;
+    }
     const sequence = this.#nextSequence++;
+    const position = backlog.start(1);
+    const startedAt = clock.now();
+    let hasRun = true;
     try {
-      return await this.#proposeUntil(this.#host.clock.now() + timeoutMs, payload, sequence, signal);
+      return await this.#proposeUntil(startedAt + timeoutMs, payload, sequence, signal);
     } catch (error) {
+      hasRun = error instanceof CommandRejectedError;
       if (error instanceof SessionExpiredError) this.#end();
       throw error;
     } finally {
+      backlog.ended(position, 1, hasRun, timeoutMs, startedAt);
       this.#finish(sequence);
     }
   }

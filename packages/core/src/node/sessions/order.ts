@@ -39,6 +39,11 @@ export class SessionOrder {
     return term === this.#term && sequence + offset <= (this.#next.get(id) ?? 0);
   }
 
+  /** Whether this node has seen the command appended. Its retry only fetches the result. */
+  hasAppended({ id, sequence }: SessionPosition): boolean {
+    return sequence < (this.#next.get(id) ?? 0);
+  }
+
   /** Records that the commands before `offset` from `position` were appended in `term`. */
   appended({ id, sequence }: SessionPosition, offset: number, term: Term): void {
     if (term < this.#term) return;

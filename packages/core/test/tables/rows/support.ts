@@ -24,6 +24,7 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
   const random = seededRandom(1);
   const busyUntil: Record<string, number> = {};
   let running = '';
+  let isEnding = false;
   const waiting: Record<string, (() => void)[]> = {};
   /** Like an event loop, a member runs its tasks in the order in which they became ready. */
   function whenFree(id: string, task: () => void): void {
@@ -66,7 +67,8 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
   });
   const { clock, network } = cluster;
   onTestFinished(async () => {
-    await clock.advance(Math.max(0, ...Object.values(busyUntil).map((at) => at - clock.now())));
+    isEnding = true;
+    await clock.advance(1 + Math.max(0, ...Object.values(busyUntil).map((at) => at - clock.now())));
     await cluster.end();
   });
   const node = (id: string) => cluster.member(id).node as unknown as RaftNode<Call, Row, Call, Row>;
@@ -112,7 +114,9 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
     leader,
     followers: () => ids.filter((id) => id !== leader()) as [string, string, ...string[]],
     /** Call this in a command. */
-    block: (ms: number) => void (busyUntil[running] = Math.max(clock.now(), busyUntil[running] ?? 0) + ms),
+    block(ms: number) {
+      if (!isEnding) busyUntil[running] = Math.max(clock.now(), busyUntil[running] ?? 0) + ms;
+    },
     running: () => running,
     call: (id: string, code: (db: Db) => unknown, own?: ProposeOptions) => node(id).propose(script(code), own),
     propose: (id: string, code: (db: Db) => unknown, own?: ProposeOptions) => run(t.call(id, code, own)),

@@ -53,6 +53,7 @@ export class Dispatcher<Own extends Answer> {
         respond: (call, outcome) => batching.receive(call, outcome),
       },
       missing,
+      options.logger,
     );
     const history: HistoryStage = new HistoryStage(
       this.history,

@@ -1,0 +1,71 @@
+import type { Clock } from '../../clock.js';
+import type { OverloadedError } from '../../errors.js';
+import type { LogIndex, Term } from '../../types.js';
+import { Backlog, NODE_SHARE } from '../../util/backlog.js';
+import type { OverloadReport } from '../../util/overload-report.js';
+import type { Proposal } from './proposal.js';
+
+/** Further abandoned calls are not tracked. The earlier ones are then enough to keep new calls out. */
+const MAX_ABANDONED = 4096;
+
+type Abandoned = Pick<Proposal, 'backlogPosition' | 'lastIndex' | 'lastTerm' | 'startedAt'> & {
+  readonly commands: number;
+};
+
+/**
+ * Applies a {@link Backlog} to a node's proposals. Unlike a client, a node sees when the command of a call that has timed out
+ * finally runs. So it can measure the queue even if no call succeeds, as when it becomes the leader during an overload.
+ */
+export class Admission {
+  readonly #clock: Clock;
+  readonly #backlog: Backlog;
+  /** The calls whose commands are in the log, and whose callers have given up. */
+  #abandoned: Abandoned[] = [];
+
+  constructor(clock: Clock, overload: OverloadReport) {
+    this.#clock = clock;
+    this.#backlog = new Backlog({ clock, overload, share: NODE_SHARE });
+  }
+
+  check(commands: number, timeoutMs: number): OverloadedError | undefined {
+    return this.#backlog.check(commands, timeoutMs);
+  }
+
+  /** Running the oldest call of a long queue would only give it an unknown outcome, and make the next one just as late. */
+  checkWaiting({ call, next, timeoutMs }: Proposal): OverloadedError | undefined {
+    return next === 0 ? this.#backlog.checkWaiting(timeoutMs, call.deadline) : undefined;
+  }
+
+  started(proposal: Proposal, timeoutMs: number): void {
+    proposal.admission = this;
+    proposal.backlogPosition = this.#backlog.start(proposal.data.length);
+    proposal.startedAt = timeoutMs < Infinity ? proposal.call.deadline - timeoutMs : this.#clock.now();
+    proposal.timeoutMs = timeoutMs;
+  }
+
+  ended(proposal: Proposal): void {
+    const { backlogPosition, lastIndex, lastTerm, startedAt } = proposal;
+    const commands = proposal.data.length;
+    proposal.admission = undefined;
+    if (proposal.hasRun) return this.#backlog.ran(backlogPosition, commands, startedAt);
+    this.#backlog.failed(proposal.timeoutMs, startedAt);
+    if (!proposal.isAbandoned || this.#abandoned.length === MAX_ABANDONED) return this.#backlog.dropped(commands);
+    this.#abandoned.push({ backlogPosition, commands, lastIndex, lastTerm, startedAt });
+  }
+
+  /** An entry of a later term shows that the remaining commands will never run. */
+  applied(index: LogIndex, term: Term): void {
+    if (this.#abandoned.length === 0) return;
+    this.#abandoned = this.#abandoned.filter(({ backlogPosition, commands, lastIndex, lastTerm, startedAt }) => {
+      if (lastIndex <= index) this.#backlog.ran(backlogPosition, commands, startedAt);
+      else if (lastTerm < term) this.#backlog.dropped(commands);
+      else return true;
+      return false;
+    });
+  }
+
+  /** A snapshot has replaced the log, possibly with that of another cluster. */
+  skipped(): void {
+    for (const { commands } of this.#abandoned.splice(0)) this.#backlog.dropped(commands);
+  }
+}

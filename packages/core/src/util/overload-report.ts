@@ -1,0 +1,32 @@
+import type { Clock } from '../clock.js';
+import type { Logger } from '../logger.js';
+
+/** An overload that pauses for less than this is logged only once. */
+const QUIET_MS = 10_000;
+
+/** Logs an overload of a node or a client once, whichever rule has noticed it. */
+export class OverloadReport {
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  #reportedAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  get isOverloaded(): boolean {
+    return this.#clock.now() - this.#reportedAt < QUIET_MS;
+  }
+
+  /** Call this for each refusal. */
+  report(message: string): void {
+    if (!this.isOverloaded) this.#logger('warn', message, { event: 'overloaded' });
+    this.#reportedAt = this.#clock.now();
+  }
+
+  /** Commands still wait in a long queue. Once a client limits itself, that is all that its server sees of the overload. */
+  prolong(): void {
+    if (this.isOverloaded) this.#reportedAt = this.#clock.now();
+  }
+}

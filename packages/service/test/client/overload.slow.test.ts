@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest';
+import { expectRecovery, steadyLoad } from '../../../../tests/support/overload.js';
+import { blockingCluster } from '../fakes/blocking-cluster.js';
+
+const commandMs = 80;
+const twice = { intervalMs: commandMs / 2, forMs: 30_000 };
+
+describe.each(['commands', 'rows'] as const)("at twice the capacity with replicate: '%s'", (replicate) => {
+  it('a client recovers, refuses the excess itself, and logs that once', async () => {
+    const { clock, connected, state } = await blockingCluster(0, { replicate });
+    const events: unknown[] = [];
+    const client = await connected({ logger: (_level, _message, fields) => void events.push(fields?.['event']) });
+    const calls = await steadyLoad(clock, twice, (id) => client.propose(['add', commandMs, id]));
+    expectRecovery(calls, commandMs, state.ran);
+    const refused = calls.filter(({ at, end }) => at > 25_000 && end !== 'ok');
+    expect(new Set(refused.map(({ at, end, endAt }) => `${end} after ${endAt! - at} ms`))).toEqual(
+      new Set(['RAFT_OVERLOADED after 50 ms']),
+    );
+    expect(events).toEqual(['overloaded']);
+    expect(state.elections).toBe(0);
+  });
+
+  it('a spike is not refused, although the first attempts of its last calls time out on the server', async () => {
+    const { clock, connected } = await blockingCluster(0, { replicate });
+    const client = await connected();
+    const forMs = replicate === 'rows' ? 4000 : 4600;
+    const calls = await steadyLoad(clock, { ...twice, forMs }, () => client.propose(['add', commandMs]));
+    expect(calls.filter(({ end }) => end !== 'ok')).toEqual([]);
+  });
+});
+
+it('the nodes end an overload from clients that each make too few calls to notice it', async () => {
+  const { clock, connected, state } = await blockingCluster(0, { replicate: 'commands' });
+  const clients: Awaited<ReturnType<typeof connected>>[] = [];
+  while (clients.length < 130) clients.push(await connected());
+  const load = { ...twice, forMs: 36_000 };
+  const calls = await steadyLoad(clock, load, (id) => clients[id % clients.length]!.propose(['add', commandMs, id]));
+  expectRecovery(calls, commandMs, state.ran);
+});
