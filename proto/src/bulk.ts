@@ -26,12 +26,12 @@ const nothing = new Uint8Array(0);
 /** Throws RangeError for numbers that are not integers from 0 to 2^53 - 1. */
 export function bulkOf(message: InstallSnapshot | Propose): Bulk {
   if (message.type === 'propose') {
-    checkIntegers(message.id, message.timeoutMs ?? 0);
+    checkIntegers(message.id);
     const entries = commandEntries(message.commands);
     const head = raftV1.Propose.encode({ id: message.id }).finish();
     const write = (out: Uint8Array, at: number): number => packEntries(out, at, entries);
-    const { timeoutMs } = message;
-    const tail = timeoutMs === undefined ? nothing : raftV1.Propose.encode({ timeoutMs }).finish();
+    const timeoutsMs = message.timeoutsMs as number[] | undefined;
+    const tail = timeoutsMs === undefined ? nothing : raftV1.Propose.encode({ timeoutsMs }).finish();
     return bulk(Tag.propose, head, Tag.proposeCommands, packedBytes(entries), write, tail);
   }
   const { round, snapshot, streamId, offset, data, checksum, done } = message;

@@ -156,7 +156,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     type: fc.constant('propose' as const),
     id: integer,
     commands: fc.array(fc.record({ type: fc.constant<EntryType>(1), data: bytes }), { maxLength: 2 }),
-    timeoutMs: fc.integer({ min: 1 }),
+    timeoutsMs: fc.array(fc.nat(), { minLength: 1, maxLength: 2 }),
   }),
   fc.record({
     ...header,

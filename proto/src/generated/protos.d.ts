@@ -1204,8 +1204,8 @@ export namespace raft {
             /** Propose commands. */
             commands: Uint8Array;
 
-            /** Propose timeoutMs. */
-            timeoutMs: number;
+            /** Propose timeoutsMs. */
+            timeoutsMs: number[];
 
             /**
              * Encodes the specified Propose message. Does not implicitly {@link raft.v1.Propose.verify|verify} messages.
@@ -1237,8 +1237,8 @@ export namespace raft {
                 /** Propose commands */
                 commands?: (Uint8Array|null);
 
-                /** Propose timeoutMs */
-                timeoutMs?: (number|null);
+                /** Propose timeoutsMs */
+                timeoutsMs?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

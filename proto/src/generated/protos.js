@@ -1678,13 +1678,14 @@ export const raft = $root.raft = (() => {
         v1.Propose = (function() {
 
             const Propose = function (properties) {
+                this.timeoutsMs = [];
                 if (properties)
                     $assign(this, properties);
             };
 
             Propose.prototype.id = 0;
             Propose.prototype.commands = $util.newBuffer([]);
-            Propose.prototype.timeoutMs = 0;
+            Propose.prototype.timeoutsMs = $util.emptyArray;
 
             Propose.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1694,8 +1695,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(8).uint64(message.id);
                 if (message.commands != null && $hasOwn.call(message, "commands") && message.commands.length)
                     writer.uint32(18).bytes(message.commands);
-                if (message.timeoutMs != null && $hasOwn.call(message, "timeoutMs") && $isNonZero(message.timeoutMs))
-                    writer.uint32(24).uint64(message.timeoutMs);
+                if (message.timeoutsMs != null && message.timeoutsMs.length)
+                    writer.uint32(26).uint32s(message.timeoutsMs);
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1741,12 +1742,17 @@ export const raft = $root.raft = (() => {
                             continue;
                         }
                     case 3: {
+                            if (wireType === 2) {
+                                if (!(message.timeoutsMs && message.timeoutsMs.length))
+                                    message.timeoutsMs = [];
+                                reader.uint32s(message.timeoutsMs);
+                                continue;
+                            }
                             if (wireType !== 0)
                                 break;
-                            if ((value = $readUint64(reader)) !== 0)
-                                message.timeoutMs = value;
-                            else
-                                delete message.timeoutMs;
+                            if (!(message.timeoutsMs && message.timeoutsMs.length))
+                                message.timeoutsMs = [];
+                            message.timeoutsMs.push(reader.uint32());
                             continue;
                         }
                     }

@@ -63,6 +63,7 @@ export function checkReservedNames({ commands, queries }: AnyDefinition, allowed
 /** The traits that all definitions have in common. `commands` includes the built-in ones. */
 export function definitionTraits(definition: object, commands: object): Omit<MachineTraits, 'identity'> {
   return {
+    hasCheapCalls: true,
     commandNames: {
       all: Object.keys(commands),
       // A wrapper may have changed the type of the commands.

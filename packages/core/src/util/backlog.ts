@@ -1,19 +1,10 @@
 import type { Clock } from '../clock.js';
 import { OverloadedError } from '../errors.js';
 import { calleeTimeoutMs } from './callee-timeout.js';
+import { CommandSpeed, PERIOD_MS } from './command-speed.js';
 import type { OverloadReport } from './overload-report.js';
 
-/** The speed is measured over periods of at least this length. A shorter latency is never taken for a queue. */
-const PERIOD_MS = 500;
-/** A period includes the results that follow its last one this closely, because they belong to the same batch. */
-const BATCH_MS = 50;
-/** A caller with fewer pending commands is unlikely to be the cause, so its calls may take this share of their timeout. */
-const LIGHT_COMMANDS = 8;
-const LIGHT_SHARE = 0.75;
-/** A call with this many times the longest missed timeout is not refused. The timeouts that a server gets vary slightly. */
-const PATIENT_FACTOR = 1.25;
-/** An overload lasts while results take this share of the missed timeout, because a queue would quickly grow again. */
-const QUEUED_SHARE = 0.15;
+// These are the shares of its timeout that a call may expect to wait during an overload.
 
 /**
  * A client's share is the smaller one, so that a busy client limits itself before its server refuses the commands of others. Both
@@ -21,41 +12,72 @@ const QUEUED_SHARE = 0.15;
  */
 export const CLIENT_SHARE = 0.3;
 export const NODE_SHARE = 0.4;
+/** A caller with fewer pending commands is unlikely to be the cause. */
+const LIGHT_COMMANDS = 8;
+const LIGHT_SHARE = 0.75;
+/** See `Episode.trialAt`. */
+const TRIAL_SHARE = 0.85;
+/** A result that takes this share shows a queue, which would quickly grow again without refusals. */
+const QUEUED_SHARE = 0.15;
+
+/** A call with this many times the longest missed timeout is not refused. The timeouts that a server gets vary slightly. */
+const PATIENT_FACTOR = 1.25;
+/** An overload ends after this many timeouts without a queue, or sooner once the caller has been idle for this long. */
+const CALM_TIMEOUTS = 2;
+const CALM_IDLE_MS = 1000;
+/** The time until the first trial, and the longest between two. */
+const FIRST_TRIAL_MS = 30_000;
+const MAX_TRIAL_WAIT_MS = 480_000;
 
 /** How long a refusal takes. Otherwise, a loop that retries immediately would starve the event loop. */
 export const refusalDelayMs = (timeoutMs: number): number => Math.min(50, timeoutMs / 100);
 
 export interface BacklogOptions {
   readonly clock: Clock;
-  /** The share of its timeout that a call may expect to wait during an overload. */
   readonly share: number;
   readonly overload: OverloadReport;
+}
+
+export interface FailedCall {
+  readonly timeoutMs: number;
+  readonly startedAt: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Whether a server has refused an attempt with `RAFT_OVERLOADED`. */
+  readonly wasRefused?: boolean | undefined;
+}
+
+interface Episode {
+  /** The longest timeout that was missed. */
+  timeoutMs: number;
+  /** The share of that timeout after which callers give up. It is less than 1 if they use `AbortSignal.timeout`. */
+  patience: number;
+  /** The last missed deadline or late result, and the idle time since. */
+  queuedAt: number;
+  idleMs: number;
+  /**
+   * A pool of workers may need more than the share and still meet every deadline. It would be refused forever, because it looks
+   * like an overload. So from this time, the queue may grow until the next refusal. Each trial that fails doubles the wait.
+   */
+  trialAt: number;
+  trialWaitMs: number;
+  /** Shared, because a stack trace costs more than the rest of a refusal. */
+  readonly error: OverloadedError;
 }
 
 /**
  * Ends the state in which every call times out. A command in the log must run even if its caller has given up. So under
  * overload, the queue grows longer than the timeout and stays that way, unless the excess is refused.
  *
- * An estimate can be wrong, so nothing is refused until a call has missed its deadline behind a growing queue. Each node and
- * each client has its own instance, which sees only its own calls. Other callers' commands just make those seem slower.
+ * An estimate can be wrong, so nothing is refused until a call has missed its deadline behind a queue. Each node and each client
+ * has its own instance, which sees only its own calls.
  */
 export class Backlog {
   readonly #options: BacklogOptions;
-  /** The commands whose results are still expected. */
+  readonly #speed = new CommandSpeed();
+  /** The commands whose results are still expected, and when the last of them ended. */
   #pending = 0;
-  /** Positions in the sequence of commands. A result shows that the earlier ones are done, even abandoned ones. */
-  #started = 0;
-  #done = 0;
-  #doneAt = 0;
-  #period = new Period(0, 0);
-  #previous = this.#period;
-  /** The smaller of the last two periods' estimates, so that one pause, failover or slow command is ignored. */
-  #commandMs = 0;
-  #overloadedUntil = Number.NEGATIVE_INFINITY;
-  /** The longest timeout that this overload has exceeded. */
-  #missedMs = 0;
-  /** Shared by the refusals of a period, because a stack trace costs more than the rest of a refusal. */
-  #error: OverloadedError | undefined;
+  #endedAt = 0;
+  #episode: Episode | undefined;
 
   constructor(options: BacklogOptions) {
     this.#options = options;
@@ -63,121 +85,118 @@ export class Backlog {
 
   /** Returns the error for a call that must be refused. A caller without pending commands may always try. */
   check(commands: number, timeoutMs: number): OverloadedError | undefined {
-    if (this.#pending === 0 || !this.#applies(timeoutMs)) return undefined;
-    this.#endPeriod(this.#options.clock.now());
-    const expectedMs = (this.#started - this.#done + commands) * this.#commandMs;
-    const share = this.#pending < LIGHT_COMMANDS ? LIGHT_SHARE : this.#options.share;
-    return expectedMs > timeoutMs * share ? this.#refuse() : undefined;
+    const episode = this.#pending === 0 ? undefined : this.#episodeFor(timeoutMs);
+    if (episode === undefined) return undefined;
+    const now = this.#options.clock.now();
+    // Without a measurement, start with few commands.
+    const commandMs = this.#speed.commandMs(now) || episode.timeoutMs / LIGHT_COMMANDS;
+    const usual = this.#pending < LIGHT_COMMANDS ? LIGHT_SHARE : this.#options.share;
+    const share = now >= episode.trialAt ? TRIAL_SHARE : usual;
+    const fits = (this.#speed.ahead + commands) * commandMs <= timeoutMs * episode.patience * share;
+    return fits ? undefined : this.#refuse(episode, now);
   }
 
   /** Like `check`, for a call that has started, but whose commands have not run and can still be withdrawn. */
-  checkWaiting(timeoutMs: number, deadline: number): OverloadedError | undefined {
-    if (!this.#applies(timeoutMs)) return undefined;
-    return deadline - this.#options.clock.now() < timeoutMs * (1 - LIGHT_SHARE) ? this.#refuse() : undefined;
+  checkWaiting(timeoutMs: number, startedAt: number): OverloadedError | undefined {
+    const episode = this.#episodeFor(timeoutMs);
+    if (episode === undefined) return undefined;
+    const now = this.#options.clock.now();
+    return now - startedAt > timeoutMs * episode.patience * TRIAL_SHARE ? this.#refuse(episode, now) : undefined;
   }
 
-  #applies(timeoutMs: number): boolean {
-    if (timeoutMs >= this.#missedMs * PATIENT_FACTOR) return false;
-    if (this.#options.clock.now() >= this.#overloadedUntil) this.#missedMs = 0;
-    return this.#missedMs > 0;
+  #episodeFor(timeoutMs: number): Episode | undefined {
+    const episode = this.#episode && this.#episodeAt(this.#options.clock.now());
+    return episode !== undefined && timeoutMs < episode.timeoutMs * PATIENT_FACTOR ? episode : undefined;
   }
 
-  /** The overload ends after one timeout without a miss, a refusal or a long queue. */
-  #prolong(now: number): void {
-    this.#overloadedUntil = now + this.#missedMs;
+  #episodeAt(now: number): Episode | undefined {
+    const episode = this.#episode;
+    if (episode === undefined) return undefined;
+    if (episode.idleMs < CALM_IDLE_MS && now < episode.queuedAt + CALM_TIMEOUTS * episode.timeoutMs) return episode;
+    this.#speed.isOverloaded = false;
+    return (this.#episode = undefined);
   }
 
-  #refuse(): OverloadedError {
-    this.#prolong(this.#options.clock.now());
-    this.#error ??= new OverloadedError(
-      'the cluster is overloaded: earlier commands have missed their deadlines, and too many are waiting; try again later',
-    );
-    this.#options.overload.report(this.#error.message);
-    return this.#error;
+  #refuse(episode: Episode, now: number): OverloadedError {
+    endTrial(episode, now);
+    this.#options.overload.report(episode.error.message);
+    return episode.error;
   }
 
   /** Returns the position of the call's first command, from 1. Report each of them to `ran` or `dropped`. */
   start(commands: number): number {
-    if (this.#pending === 0 && this.#done === this.#started) this.#restart();
+    if (this.#pending === 0) {
+      const now = this.#options.clock.now();
+      if (this.#episode !== undefined) this.#episode.idleMs += now - this.#endedAt;
+      this.#episodeAt(now);
+      this.#speed.resume(now, now - this.#endedAt);
+    }
     this.#pending += commands;
-    this.#started += commands;
-    return this.#started - commands + 1;
-  }
-
-  /** An idle time must not count as the time of a command. */
-  #restart(): void {
-    const now = this.#options.clock.now();
-    if (now < this.#overloadedUntil) return;
-    this.#previous = this.#period = new Period(now, this.#done);
-    this.#commandMs = 0;
-  }
-
-  /** For a caller that never learns what becomes of the commands of a failed call. */
-  ended(position: number, commands: number, hasRun: boolean, timeoutMs: number, startedAt: number): void {
-    if (hasRun) return this.ran(position, commands, startedAt);
-    this.dropped(commands);
-    this.failed(timeoutMs, startedAt);
+    return this.#speed.start(commands);
   }
 
   /** The commands have a result, or the state machine has rejected them. */
   ran(position: number, commands: number, startedAt: number): void {
-    const now = this.#options.clock.now();
+    const now = (this.#endedAt = this.#options.clock.now());
+    const latencyMs = now - startedAt;
     this.#pending -= commands;
-    this.#endPeriod(now);
-    const period = this.#period;
-    this.#done = Math.max(this.#done, position + commands - 1);
-    this.#doneAt = now;
-    period.latencyMs = Math.max(period.latencyMs, now - startedAt);
-    if (now - period.startedAt >= PERIOD_MS) period.endsAt = Math.min(period.endsAt, now + BATCH_MS);
+    this.#speed.ran(position + commands - 1, latencyMs, now);
+    const episode = this.#episodeAt(now);
+    if (episode !== undefined && latencyMs > episode.timeoutMs * episode.patience * QUEUED_SHARE)
+      markQueued(episode, now);
+    if (latencyMs > PERIOD_MS) this.#options.overload.prolong();
   }
 
   /** The caller will never learn of a result of these commands. */
   dropped(commands: number): void {
+    this.#endedAt = this.#options.clock.now();
     this.#pending -= commands;
   }
 
-  /** A call has failed. It has missed its deadline if it has waited as long as a server would. */
-  failed(timeoutMs: number, startedAt: number): void {
+  /**
+   * A call has missed its deadline if it has waited as long as a server would, or its signal has timed out. That shows an overload,
+   * and not an outage, if recent results have waited in a queue, or if a server has refused the call for that reason.
+   */
+  failed({ signal, startedAt, timeoutMs, wasRefused }: FailedCall): void {
     const now = this.#options.clock.now();
-    this.#endPeriod(now);
-    if (this.#commandMs === 0 || now - startedAt < calleeTimeoutMs(timeoutMs)) return;
-    const isNew = now >= this.#overloadedUntil;
-    this.#missedMs = Math.max(timeoutMs, isNew ? 0 : this.#missedMs);
-    this.#prolong(now);
-    if (!isNew) return;
-    this.#options.overload.report(
-      `commands arrive faster than the cluster completes them (about ${Number((1000 / this.#commandMs).toPrecision(2))} per second for this caller), and one has missed its deadline; the excess fails with RAFT_OVERLOADED`,
-    );
+    const waitedMs = now - startedAt;
+    const isLate = waitedMs >= calleeTimeoutMs(timeoutMs);
+    const hasGivenUp = waitedMs > PERIOD_MS && timeoutMs < Infinity && Object(signal?.reason).name === 'TimeoutError';
+    if (!(isLate || hasGivenUp) || (this.#speed.commandMs(now) === 0 && wasRefused !== true)) return;
+    const episode = this.#episodeAt(now) ?? this.#begin(timeoutMs, now);
+    episode.timeoutMs = Math.max(episode.timeoutMs, timeoutMs);
+    if (!isLate) episode.patience = waitedMs / timeoutMs;
+    markQueued(episode, now);
+    endTrial(episode, now);
   }
 
-  #endPeriod(now: number): void {
-    const period = this.#period;
-    if (now < period.endsAt) return;
-    const elapsedMs = this.#doneAt - period.startedAt;
-    // A steady latency comes from a slow link or disk, which refusing cannot fix.
-    const isGrowing = period.latencyMs > Math.max(PERIOD_MS, this.#previous.latencyMs + elapsedMs / 20);
-    if (isGrowing || now < this.#overloadedUntil) period.commandMs = elapsedMs / Math.max(1, this.#done - period.done);
-    this.#commandMs = Math.min(period.commandMs, this.#previous.commandMs);
-    if (now < this.#overloadedUntil && period.latencyMs > this.#missedMs * QUEUED_SHARE) this.#prolong(now);
-    if (period.latencyMs > PERIOD_MS) this.#options.overload.prolong();
-    this.#previous = period;
-    this.#period = new Period(this.#doneAt, this.#done);
-    this.#error = undefined;
+  #begin(timeoutMs: number, now: number): Episode {
+    const error = new OverloadedError(
+      'the cluster is overloaded: earlier commands have missed their deadlines, and too many are waiting; try again later',
+    );
+    this.#speed.isOverloaded = true;
+    this.#options.overload.report(
+      'commands arrive faster than the cluster completes them, and one has missed its deadline; the excess fails with RAFT_OVERLOADED',
+    );
+    return (this.#episode = {
+      timeoutMs,
+      patience: 1,
+      queuedAt: now,
+      idleMs: 0,
+      trialAt: now + FIRST_TRIAL_MS,
+      trialWaitMs: FIRST_TRIAL_MS,
+      error,
+    });
   }
 }
 
-class Period {
-  readonly startedAt: number;
-  /** The position of the last result before the period. */
-  readonly done: number;
-  endsAt: number = Number.POSITIVE_INFINITY;
-  /** The longest time from a call to its result. */
-  latencyMs = 0;
-  /** The time per command, or 0 if the period showed no queue. */
-  commandMs = 0;
+function markQueued(episode: Episode, now: number): void {
+  episode.queuedAt = now;
+  episode.idleMs = 0;
+}
 
-  constructor(startedAt: number, done: number) {
-    this.startedAt = startedAt;
-    this.done = done;
-  }
+function endTrial(episode: Episode, now: number): void {
+  if (now < episode.trialAt) return;
+  episode.trialWaitMs = Math.min(MAX_TRIAL_WAIT_MS, 2 * episode.trialWaitMs);
+  episode.trialAt = now + episode.trialWaitMs;
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { expectRecovery, steadyLoad } from '../../../../tests/support/overload.js';
+import type { StateMachine } from '../../src/index.js';
 import { instrumentsOf } from '../../src/observe/instruments.js';
 import { add, count, rows, startRows } from '../tables/rows/support.js';
 import { script } from '../tables/support.js';
@@ -38,24 +39,25 @@ describe.each(['commands', 'rows'])("with replicate: '%s'", (replicate) => {
     expect(burst.filter(({ end }) => end !== 'ok')).toEqual([]);
   });
 
-  test('an overload refuses neither alarms, nor patient calls, nor those with shed: false', async () => {
-    const run = (_: Db, row: Row) => void Object.assign(row, { due: row.due + 4000, runs: row.runs + 1 });
+  test('an overload refuses neither alarms nor calls with shed: false', async () => {
+    const run = function (this: { now: number }, _: Db, row: Row) {
+      Object.assign(row, { due: undefined, lateMs: this.now - row.due });
+    };
     const t = await start(replicate, { alarms: { b: { at: (row: Row) => row.due, run } } });
     const leader = t.leader();
-    const due = 1.8e12 + Math.floor(t.clock.now()) + 24_000;
-    await t.propose(leader, (db) => [...'abcdefgh'].forEach((key) => db.b.set(key, { due, runs: 0 })));
+    const due = 1.8e12 + Math.floor(t.clock.now()) + 26_000;
+    await t.propose(leader, (db) => [...'abcdefgh'].forEach((key) => db.b.set(key, { due })));
     const exempt: Promise<unknown>[] = [];
     const calls = await steadyLoad(t.clock, twice, (n) => {
       const call = t.call(leader, t.slow(n));
-      if (n * twice.intervalMs > 25_000)
-        exempt.push(t.call(leader, add, n % 2 === 0 ? { shed: false } : { timeoutMs: 6500 }));
+      if (n * twice.intervalMs > 25_000) exempt.push(t.call(leader, add, { shed: false }));
       return call;
     });
     expectRecovery(calls, COMMAND_MS, t.ran);
     await t.run(Promise.all(exempt));
-    expect(await t.read(leader, (db) => db.b.list({ limit: 8 }).items.map(({ row }) => row.runs > 1))).not.toContain(
-      false,
-    );
+    const lateMs = await t.read(leader, (db) => db.b.list({ limit: 8 }).items.map(({ row }) => row.lateMs));
+    expect(Math.max(...lateMs)).toBeLessThan(2500);
+    expect(t.logged(undefined).filter(({ message }) => message.includes('alarm'))).toEqual([]);
   });
 
   test.each(['leader', 'follower', 'session'])(
@@ -101,6 +103,15 @@ describe("with replicate: 'rows', the excess waits before the log", () => {
     expect(calls.map(({ end }) => end)).toEqual(calls.map((_, n) => (n < size ? 'done' : 'RAFT_OVERLOADED')));
   });
 
+  test("and a session's call keeps its place in a queue of 3 s", async () => {
+    const t = await start('rows');
+    const session = await t.run(t.node(t.leader()).openSession());
+    for (let n = 0; n < 38; n++) watch(t.call(t.leader(), t.slow(n)));
+    const call = watch(session.propose(script(add)));
+    await steadyLoad(t.clock, { intervalMs: COMMAND_MS, forMs: 5000 }, (n) => t.call(t.leader(), t.slow(n)));
+    expect(call.value).toBe(2);
+  });
+
   test('but a forwarded command with shed: false runs even after its timeout', async () => {
     const t = await start('rows');
     for (let n = 0; n < 40; n++) watch(t.call(t.leader(), t.slow(n)));
@@ -111,6 +122,18 @@ describe("with replicate: 'rows', the excess waits before the log", () => {
     await t.clock.advance(500);
     expect(await t.read('1', count)).toBe(2);
   });
+});
+
+test('an overload does not refuse calls with a longer timeout than those that were missed', async () => {
+  const t = await start('rows');
+  const patient: Promise<unknown>[] = [];
+  await steadyLoad(t.clock, { ...twice, forMs: 20_000 }, (n) => {
+    if (n === 450)
+      for (let more = 0; more < 40; more++) patient.push(t.call(t.leader(), t.slow(n), { timeoutMs: 6500 }));
+    return t.call(t.leader(), t.slow(n));
+  });
+  expect(t.logged('overloaded')).toHaveLength(1);
+  expect(await t.run(Promise.all(patient))).toHaveLength(40);
 });
 
 test('an outage is not an overload, although every call misses its deadline', async () => {
@@ -135,16 +158,74 @@ test('a node ends an overload although none of its calls has ever succeeded', as
   expectRecovery(calls, COMMAND_MS, t.ran);
 });
 
-test('a deposed leader accepts commands again after the abandoned ones have been overwritten', async () => {
+test('abandoned commands stop counting once a later term has overwritten them', async () => {
   const t = await start('commands');
   const old = t.leader();
-  await steadyLoad(t.clock, { ...twice, forMs: 30_000 }, (n) => {
-    if (n === 700) t.network.isolate(old);
-    return t.call(old, t.slow(n));
-  });
+  t.network.isolate(old);
+  const lost = Array.from({ length: 1000 }, () => watch(t.call(old, add, { timeoutMs: 100 })));
+  await t.clock.advance(3000);
+  expect(lost.at(-1)!.end).toBe('RAFT_UNKNOWN_OUTCOME');
   t.network.heal();
-  const calls = await steadyLoad(t.clock, { intervalMs: 200, forMs: 6000 }, () => t.call(old, add));
-  expect(calls.slice(-10).filter(({ end }) => end !== 'ok')).toEqual([]);
+  await t.clock.advance(1000);
+  // With 1,000 commands that seem to be pending, the node would never be idle, and the overload would outlast its cause.
+  await steadyLoad(t.clock, { intervalMs: 1, forMs: 70 }, (n) => t.call(old, t.slow(n)));
+  expect(t.logged('overloaded')).toHaveLength(1);
+  await t.clock.advance(3000);
+  const burst = await steadyLoad(t.clock, { intervalMs: 1, forMs: 50 }, (n) => t.call(old, t.slow(n)));
+  expect(burst.filter(({ end }) => end !== 'ok')).toEqual([]);
+});
+
+describe('after an overload', () => {
+  async function overloaded() {
+    const t = await start('rows');
+    await steadyLoad(t.clock, { ...twice, forMs: 12_000 }, (n) => t.call(t.leader(), t.slow(n)));
+    expect(t.logged('overloaded')).toHaveLength(1);
+    return t;
+  }
+
+  test('bursts that need most of the timeout succeed again', async () => {
+    const t = await overloaded();
+    for (let round = 0; round < 3; round++) {
+      await t.clock.advance(1500);
+      await t.run(Promise.all(Array.from({ length: 50 }, (_, n) => t.call(t.leader(), t.slow(n)))));
+    }
+  });
+
+  test('a pool of workers that needs most of the timeout is no longer refused after 30 s', async () => {
+    const t = await overloaded();
+    const startedAt = t.clock.now();
+    let refusedAt = 0;
+    async function work(): Promise<void> {
+      while (t.clock.now() < startedAt + 40_000)
+        await t.call(t.leader(), t.slow(0)).catch(async () => {
+          refusedAt = t.clock.now() - startedAt;
+          await new Promise<void>((resolve) => t.clock.setTimer(t.clock.now() + 500, resolve));
+        });
+    }
+    await t.run(Promise.all(Array.from({ length: 45 }, work)));
+    expect(refusedAt).toBeGreaterThan(0);
+    expect(refusedAt).toBeLessThan(30_000);
+  });
+});
+
+test('callers whose signal times out before their timeout recover too', async () => {
+  const t = await start('commands');
+  const calls = await steadyLoad(t.clock, { ...twice, forMs: 22_000 }, (n) => {
+    const controller = new AbortController();
+    const timer = t.clock.setTimer(t.clock.now() + 2000, () => controller.abort(new DOMException('', 'TimeoutError')));
+    return t.call(t.leader(), t.slow(n), { signal: controller.signal }).finally(() => timer.cancel());
+  });
+  expectRecovery(calls, COMMAND_MS, t.ran);
+});
+
+test('a wrapper of apply, which may have a cost per call, still gets 16 commands at a time', async () => {
+  const sizes: number[] = [];
+  const t = await startRows(() => {
+    const inner = rows({ replicate: 'commands' })() as StateMachine;
+    return { ...inner, apply: (entries: never[]) => (sizes.push(entries.length), inner.apply(entries)) };
+  }, ['1']);
+  await t.run(Promise.all(Array.from({ length: 32 }, () => t.call('1', add))));
+  expect(sizes).toEqual([16, 16]);
 });
 
 test('commands of a second recover too', async () => {

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { expirationsOf } from '../../src/state-machine/state-machine.js';
 import { ExpiryCluster } from './cluster.js';
 import type { Member } from './cluster.js';
@@ -35,6 +35,15 @@ describe('with a stable leader', () => {
       expect(lateMs).toBeLessThan(200);
     }
     expect(cluster.members.map(({ machine }) => machine.size)).toEqual(Array(size).fill(0));
+  });
+
+  test('expirations and ticks are exempt from the refusals of an overload', async () => {
+    await start(1);
+    await cluster.set('key', 9000);
+    const propose = vi.spyOn(cluster.leader.node, 'propose');
+    await cluster.until(isGone('key'));
+    expect(propose.mock.calls.length).toBeGreaterThan(1);
+    expect(propose.mock.calls.filter(([, options]) => options?.shed !== false)).toEqual([]);
   });
 
   test('a renewal or a new write replaces the deadline', async () => {

@@ -1,8 +1,11 @@
+import { OverloadedError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { expectRecovery, steadyLoad } from '../../../../tests/support/overload.js';
 import { blockingCluster } from '../fakes/blocking-cluster.js';
 
 const commandMs = 80;
+const refuse = () => Promise.reject(new OverloadedError('busy'));
+const refusing = (node: object) => Object.assign(node, { propose: refuse, proposeMany: refuse });
 const twice = { intervalMs: commandMs / 2, forMs: 30_000 };
 
 describe.each(['commands', 'rows'] as const)("at twice the capacity with replicate: '%s'", (replicate) => {
@@ -36,4 +39,26 @@ it('the nodes end an overload from clients that each make too few calls to notic
   const load = { ...twice, forMs: 36_000 };
   const calls = await steadyLoad(clock, load, (id) => clients[id % clients.length]!.propose(['add', commandMs, id]));
   expectRecovery(calls, commandMs, state.ran);
+});
+
+it('two clients recover that share a follower, whose leader drops their late commands', async () => {
+  const { clock, connected, ids, leader, network, state } = await blockingCluster(0, { replicate: 'rows' });
+  const follower = ids.find((id) => id !== leader())!;
+  const connector = {
+    connect: (address: string) => network.connector().connect(address === follower ? address : 'down'),
+  };
+  const clients = [
+    await connected({ peers: [follower], connector }),
+    await connected({ peers: [follower], connector }),
+  ];
+  const load = { intervalMs: 10, forMs: 27_000 };
+  const calls = await steadyLoad(clock, load, (id) => clients[id % 2]!.propose(['add', 20, id]));
+  expectRecovery(calls, 20, state.ran);
+});
+
+it('a client that has never had a result limits itself once its server has refused it until a deadline', async () => {
+  const { clock, connected } = await blockingCluster(0, { size: 1, onStart: refusing });
+  const client = await connected();
+  const calls = await steadyLoad(clock, { intervalMs: 100, forMs: 7000 }, () => client.propose(['add', 0]));
+  expect([calls[0]!.end, calls.at(-1)!.end]).toEqual(['RAFT_TIMEOUT', 'RAFT_OVERLOADED']);
 });

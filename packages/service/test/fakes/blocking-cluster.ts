@@ -132,6 +132,7 @@ const tableCounter = (replicate: 'commands' | 'rows', onCommand: OnCommand) =>
 interface BlockingOptions {
   /** Runs tables in this mode. They have only the query `count`. */
   readonly replicate?: 'commands' | 'rows';
+  readonly onStart?: (node: object) => unknown;
   readonly size?: number;
   readonly seed?: number;
   readonly service?: ServiceOptions;
@@ -140,7 +141,7 @@ interface BlockingOptions {
 /** Real nodes in virtual time, with the default timeouts. Every query but `count` blocks its server. */
 export async function blockingCluster(
   queryMs: number,
-  { size = 3, seed = 0, service, replicate }: BlockingOptions = {},
+  { size = 3, seed = 0, service, replicate, onStart }: BlockingOptions = {},
 ) {
   const clock = virtualClock({ holdDeferred: true });
   const network = memoryNetwork({ clock });
@@ -169,6 +170,7 @@ export async function blockingCluster(
       service: (started) => nodeService(started, service),
       logger() {},
     });
+    onStart?.(node);
     node.on('role', ({ role }) => void (role === 'leader' && state.elections++));
     return node;
   }

@@ -196,9 +196,14 @@ describe("a client's command", () => {
 
   it('is resent in a new session if its batch commits in parts after the old one has expired', async () => {
     const options = { maxSessions: 1, maxMessageBytes: 200, maxInflightMessages: 1 };
-    const { burst, done, node } = await start(echo, { warmUp, size: 3, options, delayMs: 30 });
+    const { burst, done, node, requests } = await start(echo, { warmUp, size: 3, options, delayMs: 30 });
     await done(node.registerSession());
+    requests.length = 0;
     expect(await done(burst(times(20, ['echo', 1])))).toEqual(times(20, 1));
+    expect(
+      requests.some(({ propose }) => propose),
+      'the batch takes long enough to be split',
+    ).toBe(true);
   });
 
   it('gets its own result behind an invalid one, in an unordered session whose batch commits in parts', async () => {

@@ -32,8 +32,8 @@ export class Admission {
   }
 
   /** Running the oldest call of a long queue would only give it an unknown outcome, and make the next one just as late. */
-  checkWaiting({ call, next, timeoutMs }: Proposal): OverloadedError | undefined {
-    return next === 0 ? this.#backlog.checkWaiting(timeoutMs, call.deadline) : undefined;
+  checkWaiting({ next, startedAt, timeoutMs }: Proposal): OverloadedError | undefined {
+    return next === 0 ? this.#backlog.checkWaiting(timeoutMs, startedAt) : undefined;
   }
 
   started(proposal: Proposal, timeoutMs: number): void {
@@ -48,7 +48,7 @@ export class Admission {
     const commands = proposal.data.length;
     proposal.admission = undefined;
     if (proposal.hasRun) return this.#backlog.ran(backlogPosition, commands, startedAt);
-    this.#backlog.failed(proposal.timeoutMs, startedAt);
+    this.#backlog.failed(proposal);
     if (!proposal.isAbandoned || this.#abandoned.length === MAX_ABANDONED) return this.#backlog.dropped(commands);
     this.#abandoned.push({ backlogPosition, commands, lastIndex, lastTerm, startedAt });
   }

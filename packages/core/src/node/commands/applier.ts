@@ -38,8 +38,8 @@ export interface ApplierHost<Result> {
   entries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | Promise<readonly Entry[]>;
   /** `outcomes` has one element for each command or session entry in `entries`, in order. */
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
-  /** Whether the state machine comes from `defineTables` or a similar function. */
-  readonly isDefinition?: boolean | undefined;
+  /** See `MachineTraits.hasCheapCalls`. */
+  readonly hasCheapCalls?: boolean | undefined;
   /** See `MachineTraits.pause`. */
   readonly pause?: (() => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
@@ -87,7 +87,7 @@ export class Applier<Command, Result> {
     this.#machine = machine;
     this.#sessions = sessions;
     this.#host = host;
-    this.#limit = new BatchLimit(host.clock, machine.appliedIndex !== undefined, host.isDefinition === true);
+    this.#limit = new BatchLimit(host.clock, machine.appliedIndex !== undefined, host.hasCheapCalls === true);
     this.appliedIndex = appliedIndex;
     this.#target = appliedIndex;
   }

@@ -7,7 +7,7 @@ const MAX_RESULT_BYTES = 4 * 1024 * 1024;
 const MAX_BATCH_MS = 10;
 /** A batch can exceed its limits by one part. */
 const SMALL_PART_COMMANDS = 16;
-/** A definition costs almost nothing per call. With more commands, a sudden burst of slow ones would cause an election. */
+/** An unwrapped definition costs almost nothing per call. With more commands, a sudden burst of slow ones would cause an election. */
 const DEFINITION_PART_COMMANDS = 4;
 
 /**
@@ -24,9 +24,9 @@ export class BatchLimit {
   #batchStartedAt = 0;
   #partStartedAt = 0;
 
-  constructor(clock: Clock, isPersistent: boolean, isDefinition: boolean) {
+  constructor(clock: Clock, isPersistent: boolean, hasCheapCalls: boolean) {
     this.#clock = clock;
-    this.commands = this.#smallPart = isDefinition ? DEFINITION_PART_COMMANDS : SMALL_PART_COMMANDS;
+    this.commands = this.#smallPart = hasCheapCalls ? DEFINITION_PART_COMMANDS : SMALL_PART_COMMANDS;
     this.#allowsLargeParts = isPersistent;
   }
 

@@ -142,8 +142,8 @@ export class Forwarding {
       const message = this.#fill(raft.term, queue.list(), batchBytes);
       if (message.outOfOrder.length > 0) queue.take(message.outOfOrder);
       for (const proposal of message.outOfOrder) outOfOrder.push(proposal);
-      const timeoutMs = runner?.runsCommands === true ? timeoutOf(message, now) : undefined;
-      const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now, timeoutMs);
+      const timeoutsMs = runner?.runsCommands === true ? timeoutsOf(message, now) : undefined;
+      const id = message.count === 0 ? undefined : raft.forward(commandsOf(message), now, timeoutsMs);
       if (id === undefined) break;
       queue.take(message.parts.map(({ proposal }) => proposal));
       message.id = id;
@@ -321,12 +321,20 @@ export class Forwarding {
   }
 }
 
-/** The time that the most patient caller has left. The leader can only reject the rest of a message as a whole. */
-function timeoutOf({ parts }: ForwardedMessage, now: number): number | undefined {
-  let leftMs = 1;
-  for (const { proposal } of parts)
-    leftMs = Math.max(leftMs, proposal.mayBeShed ? proposal.call.deadline - now : Infinity);
-  return leftMs > MAX_FORWARDED_TIMEOUT_MS ? undefined : Math.ceil(calleeTimeoutMs(leftMs));
+/**
+ * The leader can only reject the whole rest of a message. The client of an ordered session sends such commands again. Any other
+ * call would fail, so the commands before it get at least as much time as it has.
+ */
+function timeoutsOf({ count: total, parts }: ForwardedMessage, now: number): number[] {
+  const timeouts = Array.from({ length: total }, () => 0);
+  let [end, leastMs] = [total, 1];
+  for (const { proposal, count } of parts.toReversed()) {
+    const leftMs = Math.max(leastMs, proposal.mayBeShed ? proposal.call.deadline - now : Number.POSITIVE_INFINITY);
+    if (proposal.ordered === undefined) leastMs = leftMs;
+    timeouts.fill(leftMs > MAX_FORWARDED_TIMEOUT_MS ? 0 : Math.ceil(calleeTimeoutMs(leftMs)), end - count, end);
+    end -= count;
+  }
+  return timeouts;
 }
 
 function commandsOf({ parts }: ForwardedMessage): ForwardedCommand[] {

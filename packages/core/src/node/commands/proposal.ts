@@ -54,6 +54,7 @@ export class Proposal implements PendingCall<void> {
   /** Increases with each call, so that a proposal that returns to the queue regains its position. */
   readonly serial: number;
   readonly mayBeShed: boolean;
+  readonly signal: AbortSignal | undefined;
   /** Assigned right after construction. */
   call!: TimedCall<void>;
   next = 0;
@@ -78,7 +79,12 @@ export class Proposal implements PendingCall<void> {
   #pending: number;
   #hasFailure = false;
 
-  constructor(payload: Payload, serial: number, { onAppended, session, shed }: ProposeOptions, proposer: Proposer) {
+  constructor(
+    payload: Payload,
+    serial: number,
+    { onAppended, session, shed, signal }: ProposeOptions,
+    proposer: Proposer,
+  ) {
     this.type = payload.type;
     this.data = payload.data;
     this.versions = payload.versions;
@@ -87,6 +93,7 @@ export class Proposal implements PendingCall<void> {
     const position: OrderedPosition | undefined = session;
     this.ordered = position?.ordered === true ? position : undefined;
     this.serial = serial;
+    this.signal = signal;
     this.mayBeShed = shed !== false && payload.type !== EntryType.session;
     this.#proposer = proposer;
     this.#outcomes = payload.data.map(pending);

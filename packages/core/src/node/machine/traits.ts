@@ -19,6 +19,8 @@ export interface MachineTraits {
   readonly identity: object;
   /** Keeps a command out of the log while a member lacks it. */
   readonly commandNames?: CommandNames | undefined;
+  /** Whether a call of `apply` costs almost nothing besides its commands. */
+  readonly hasCheapCalls?: boolean | undefined;
   /** The commands may change with each deploy, so the node takes snapshots in order not to run old ones again. */
   readonly avoidsReplay?: boolean | undefined;
   /** Present for a definition that has an `initial` in any version. */
@@ -108,6 +110,7 @@ export function offerTraits(
       }),
       // A trait that describes a method ends where that method is replaced.
       ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
+      ...(!keeps('apply') && { hasCheapCalls: false }),
       ...(!keeps('query') && { scopeOf: undefined, reportsReads: false }),
     };
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };

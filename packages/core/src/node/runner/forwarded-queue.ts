@@ -18,8 +18,7 @@ interface Host {
 interface Queued {
   readonly message: Propose;
   readonly bytes: number;
-  /** See `Propose.timeoutMs`. */
-  readonly deadline: number;
+  readonly arrivedAt: number;
   /** The position of the first command that has not been appended. */
   next: number;
 }
@@ -48,7 +47,7 @@ export class ForwardedQueue {
     const bytes = message.commands.reduce((sum, { data }) => sum + data.length + headerBytes, headerBytes);
     if (this.#bytes > 0 && this.#bytes + bytes > options.raft.maxUncommittedBytes)
       return raft.respondToForwarded(message, 0, 'overloaded', now);
-    this.#queue.push({ message, bytes, deadline: now + (received.timeoutMs ?? Number.POSITIVE_INFINITY), next: 0 });
+    this.#queue.push({ message, bytes, arrivedAt: now, next: 0 });
     this.#bytes += bytes;
   }
 
@@ -66,7 +65,9 @@ export class ForwardedQueue {
     const commands: readonly MeasuredCommand[] = message.commands;
     let rejection: ProposeRejection | 'wait' | undefined =
       message.term === raft.term ? this.#appender.validate(0) : 'notLeader';
-    if (now >= queued.deadline && (rejection === undefined || rejection === 'wait')) {
+    const timeoutMs = message.timeoutsMs?.[first] ?? 0;
+    const isLate = timeoutMs > 0 && now >= queued.arrivedAt + timeoutMs;
+    if (isLate && (rejection === undefined || rejection === 'wait')) {
       rejection = 'overloaded';
       overload.report('forwarded commands wait too long to run, so the excess fails with RAFT_OVERLOADED');
     }

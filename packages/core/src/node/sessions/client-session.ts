@@ -88,10 +88,12 @@ export class ClientSession<Command, Result> implements Session<Command, Result> 
       return await this.#proposeUntil(startedAt + timeoutMs, payload, sequence, signal);
     } catch (error) {
       hasRun = error instanceof CommandRejectedError;
+      if (!hasRun) backlog.failed({ timeoutMs, startedAt, signal });
       if (error instanceof SessionExpiredError) this.#end();
       throw error;
     } finally {
-      backlog.ended(position, 1, hasRun, timeoutMs, startedAt);
+      if (hasRun) backlog.ran(position, 1, startedAt);
+      else backlog.dropped(1);
       this.#finish(sequence);
     }
   }

@@ -122,7 +122,7 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
     propose: (id: string, code: (db: Db) => unknown, own?: ProposeOptions) => run(t.call(id, code, own)),
     read: (id: string, code: (db: Db) => unknown) => run(node(id).read(script(code))),
     readAll: (code: (db: Db) => unknown) => run(Promise.all(ids.map((id) => node(id).read(script(code))))),
-    logged: (event: string) => logged.filter((line) => line.event === event),
+    logged: (event: string | undefined) => logged.filter((line) => line.event === event),
     errors: () => logged.filter(({ level }) => level === 'error').map(({ message }) => message),
     /** Drops the entries that a member sends, but not its heartbeats. */
     holdEntries: (from: string) =>
