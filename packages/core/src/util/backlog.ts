@@ -15,6 +15,8 @@ export const NODE_SHARE = 0.4;
 /** A caller with fewer pending commands is unlikely to be the cause. */
 const LIGHT_COMMANDS = 8;
 const LIGHT_SHARE = 0.75;
+/** A server also refuses commands during an outage, once its queue is full. Only a caller with this many is a likely cause. */
+const HEAVY_COMMANDS = 32;
 /** See `Episode.trialAt`. */
 const TRIAL_SHARE = 0.85;
 /** A result that takes this share shows a queue, which would quickly grow again without refusals. */
@@ -155,14 +157,15 @@ export class Backlog {
 
   /**
    * A call has missed its deadline if it has waited as long as a server would, or its signal has timed out. That shows an overload,
-   * and not an outage, if recent results have waited in a queue, or if a server has refused the call for that reason.
+   * and not an outage, if recent results have waited in a queue, or if a server has refused the call of a heavy caller.
    */
   failed({ signal, startedAt, timeoutMs, wasRefused }: FailedCall): void {
     const now = this.#options.clock.now();
     const waitedMs = now - startedAt;
     const isLate = waitedMs >= calleeTimeoutMs(timeoutMs);
     const hasGivenUp = waitedMs > PERIOD_MS && timeoutMs < Infinity && Object(signal?.reason).name === 'TimeoutError';
-    if (!(isLate || hasGivenUp) || (this.#speed.commandMs(now) === 0 && wasRefused !== true)) return;
+    const isQueued = this.#speed.commandMs(now) > 0 || (wasRefused === true && this.#pending >= HEAVY_COMMANDS);
+    if (!(isLate || hasGivenUp) || !isQueued) return;
     const episode = this.#episodeAt(now) ?? this.#begin(timeoutMs, now);
     episode.timeoutMs = Math.max(episode.timeoutMs, timeoutMs);
     if (!isLate) episode.patience = waitedMs / timeoutMs;

@@ -6,6 +6,7 @@ import type { ForwardedCommand, ProposeResponse } from '../../src/index.js';
 import { Proposals } from '../../src/node/commands/proposals.js';
 import { SizeLimits } from '../../src/node/commands/size-limits.js';
 import { PendingCalls } from '../../src/node/calls/pending-calls.js';
+import { OverloadReport } from '../../src/util/overload-report.js';
 import { watch } from './support/outcome.js';
 import type { Outcome } from './support/outcome.js';
 
@@ -15,6 +16,7 @@ const limits = { maxMessageBytes: 1000, maxInflightBytes: 10_000, maxUncommitted
 function proposed(count: number) {
   const clock = virtualClock({ startMs: 1000, holdDeferred: true });
   const proposals = new Proposals(new PendingCalls(clock), {
+    overload: new OverloadReport(clock, () => {}),
     ...limits,
     minResponseTimeoutMs: 500,
     forward: true,

@@ -46,7 +46,7 @@ describe.each(['commands', 'rows'])("with replicate: '%s'", (replicate) => {
     const t = await start(replicate, { alarms: { b: { at: (row: Row) => row.due, run } } });
     const leader = t.leader();
     const due = 1.8e12 + Math.floor(t.clock.now()) + 26_000;
-    await t.propose(leader, (db) => [...'abcdefgh'].forEach((key) => db.b.set(key, { due })));
+    await t.propose(leader, (db) => 'abcdefgh'.split('').forEach((key) => db.b.set(key, { due })));
     const exempt: Promise<unknown>[] = [];
     const calls = await steadyLoad(t.clock, twice, (n) => {
       const call = t.call(leader, t.slow(n));

@@ -62,3 +62,10 @@ it('a client that has never had a result limits itself once its server has refus
   const calls = await steadyLoad(clock, { intervalMs: 100, forMs: 7000 }, () => client.propose(['add', 0]));
   expect([calls[0]!.end, calls.at(-1)!.end]).toEqual(['RAFT_TIMEOUT', 'RAFT_OVERLOADED']);
 });
+
+it('a client with few calls keeps trying a server that refuses them', async () => {
+  const { clock, connected } = await blockingCluster(0, { size: 1, onStart: refusing });
+  const client = await connected();
+  const calls = await steadyLoad(clock, { intervalMs: 250, forMs: 12_000 }, () => client.propose(['add', 0]));
+  expect(calls.filter(({ end }) => end !== 'RAFT_TIMEOUT')).toEqual([]);
+});

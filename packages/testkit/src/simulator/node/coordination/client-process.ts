@@ -13,6 +13,7 @@ const CLIENT_DRIFT = 0.099;
 
 /** The errors that faults may cause. Any other one fails the run. */
 const expectedCodes: ReadonlySet<string> = new Set([
+  'RAFT_OVERLOADED',
   'RAFT_TIMEOUT',
   'RAFT_UNKNOWN_OUTCOME',
   'RAFT_ABORTED',
