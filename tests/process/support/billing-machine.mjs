@@ -1,5 +1,5 @@
 // The releases of an application that moves from logged commands to logged rows. Each charge gets a row under its account's next
-// sequence number, so a call that was applied twice has two rows. `pay` and `payments` are those of `ledger-machine.mjs`.
+// sequence number, so a call that was applied twice has two rows. `pay` and `payments` work as in `ledger-machine.mjs`.
 import { randomUUID } from 'node:crypto';
 
 const settleAfterMs = 200;

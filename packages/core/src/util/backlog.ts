@@ -52,7 +52,7 @@ interface Episode {
   /** The longest timeout that was missed. */
   timeoutMs: number;
   /** The share of that timeout after which callers give up. It is less than 1 if they use `AbortSignal.timeout`. */
-  patience: number;
+  timeoutShare: number;
   /** The last missed deadline or late result, and the idle time since. */
   queuedAt: number;
   idleMs: number;
@@ -94,7 +94,7 @@ export class Backlog {
     const commandMs = this.#speed.commandMs(now) || episode.timeoutMs / LIGHT_COMMANDS;
     const usual = this.#pending < LIGHT_COMMANDS ? LIGHT_SHARE : this.#options.share;
     const share = now >= episode.trialAt ? TRIAL_SHARE : usual;
-    const fits = (this.#speed.ahead + commands) * commandMs <= timeoutMs * episode.patience * share;
+    const fits = (this.#speed.ahead + commands) * commandMs <= timeoutMs * episode.timeoutShare * share;
     return fits ? undefined : this.#refuse(episode, now);
   }
 
@@ -103,7 +103,7 @@ export class Backlog {
     const episode = this.#episodeFor(timeoutMs);
     if (episode === undefined) return undefined;
     const now = this.#options.clock.now();
-    return now - startedAt > timeoutMs * episode.patience * TRIAL_SHARE ? this.#refuse(episode, now) : undefined;
+    return now - startedAt > timeoutMs * episode.timeoutShare * TRIAL_SHARE ? this.#refuse(episode, now) : undefined;
   }
 
   #episodeFor(timeoutMs: number): Episode | undefined {
@@ -144,7 +144,7 @@ export class Backlog {
     this.#pending -= commands;
     this.#speed.ran(position + commands - 1, latencyMs, now);
     const episode = this.#episodeAt(now);
-    if (episode !== undefined && latencyMs > episode.timeoutMs * episode.patience * QUEUED_SHARE)
+    if (episode !== undefined && latencyMs > episode.timeoutMs * episode.timeoutShare * QUEUED_SHARE)
       markQueued(episode, now);
     if (latencyMs > PERIOD_MS) this.#options.overload.prolong();
   }
@@ -168,7 +168,7 @@ export class Backlog {
     if (!(isLate || hasGivenUp) || !isQueued) return;
     const episode = this.#episodeAt(now) ?? this.#begin(timeoutMs, now);
     episode.timeoutMs = Math.max(episode.timeoutMs, timeoutMs);
-    if (!isLate) episode.patience = waitedMs / timeoutMs;
+    if (!isLate) episode.timeoutShare = waitedMs / timeoutMs;
     markQueued(episode, now);
     endTrial(episode, now);
   }
@@ -183,7 +183,7 @@ export class Backlog {
     );
     return (this.#episode = {
       timeoutMs,
-      patience: 1,
+      timeoutShare: 1,
       queuedAt: now,
       idleMs: 0,
       trialAt: now + FIRST_TRIAL_MS,

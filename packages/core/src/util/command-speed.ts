@@ -65,7 +65,7 @@ export class CommandSpeed {
     this.#lowestLatencyMs = Number.POSITIVE_INFINITY;
   }
 
-  /** `position` is that of the call's last command. */
+  /** `position` identifies the call's last command. */
   ran(position: number, latencyMs: number, now: number): void {
     this.#endPeriod(now);
     const period = this.#period;

@@ -54,7 +54,7 @@ function attempt(copy: () => void): void {
   }
 }
 
-/** What to log instead of a rejection that is too large, or that the codec cannot encode, in order of preference. */
+/** Replacements for a rejection that is too large, or that the codec cannot encode, in order of preference. */
 export function fallbacksOf({ code, error }: LoggedRejection): LoggedRejection[] {
   const keepsCode = code !== undefined && String(code).length <= MAX_SHORT_LENGTH;
   const text = error.length > MAX_SHORT_LENGTH ? `${error.slice(0, MAX_SHORT_LENGTH)}...` : error;

@@ -64,7 +64,7 @@ export class Admission {
     });
   }
 
-  /** A snapshot has replaced the log, possibly with that of another cluster. */
+  /** A snapshot has replaced the log, possibly with another cluster's state. */
   skipped(): void {
     for (const { commands } of this.#abandoned.splice(0)) this.#backlog.dropped(commands);
   }

@@ -35,7 +35,7 @@ export function checkRestoredTables(rows: RowLog): void {
 const unknownTables = (rows: RowLog): string[] => rows.storedTables().filter((table) => !rows.tables.includes(table));
 
 /**
- * Returns this member's previous record. Only a new member uses those of the others, because a member that is down may be several
+ * Returns this member's previous record. Only a new member uses the others' records, because a member that is down may be several
  * releases behind. A leader records its own release before it has applied its log, so the latest record may already be `own`.
  */
 function recordsBefore(raft: Raft, id: NodeId, own: string): string[] {
