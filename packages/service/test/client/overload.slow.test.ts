@@ -69,3 +69,15 @@ it('a client with few calls keeps trying a server that refuses them', async () =
   const calls = await steadyLoad(clock, { intervalMs: 250, forMs: 12_000 }, () => client.propose(['add', 0]));
   expect(calls.filter(({ end }) => end !== 'RAFT_TIMEOUT')).toEqual([]);
 });
+
+it('a refused command is not tried again in the last tenth of its timeout', async () => {
+  let refusedAt = 0;
+  const record = (): Promise<never> => ((refusedAt = clock.now()), refuse());
+  const onStart = (node: object): object => Object.assign(node, { propose: record, proposeMany: record });
+  const { clock, connected, done } = await blockingCluster(0, { size: 1, onStart });
+  const client = await connected({ backoffMs: { min: 50, max: 100 } });
+  const startedAt = clock.now();
+  await expect(done(client.propose(['add', 0]))).rejects.toMatchObject({ code: 'RAFT_TIMEOUT', maybeDone: false });
+  expect(refusedAt - startedAt).toBeGreaterThan(4000);
+  expect(refusedAt - startedAt).toBeLessThanOrEqual(4500);
+});
