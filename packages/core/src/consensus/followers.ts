@@ -49,6 +49,13 @@ export function quorumOf(state: Leader, own: number, valueOf: (progress: Progres
   return verifiedValue(configuration, valueAt, (id) => storeStatus(state, id, storeOf(state, id)));
 }
 
+/** Whether the members in `available` could commit an entry if the voters were `voters`. */
+export function isQuorum(state: Leader, voters: readonly NodeId[], available: readonly NodeId[]): boolean {
+  const configuration = { ...state.configuration, voters, outgoing: [] };
+  const valueAt = (id: NodeId): number => (available.includes(id) ? 1 : 0);
+  return verifiedValue(configuration, valueAt, (id) => storeStatus(state, id, storeOf(state, id))) > 0;
+}
+
 /** Stops replicating to removed followers one election timeout after their removal is committed. */
 export function dropRemovedFollowers(state: Leader): void {
   for (const [id, { leavesAt }] of state.leader.progress) {

@@ -5,7 +5,7 @@ import { isDiskHealthy, isDiskSlow } from './extensions/disk-health.js';
 import { CAMPAIGNS_UNTIL_NOTICE } from './extensions/missing-votes.js';
 import { isQuiescent } from './extensions/quiescence.js';
 import { awaitsReadmission, hasLostVote, readmission, wipedMembers } from './extensions/readmission.js';
-import { hasCaughtUp } from './followers.js';
+import { hasCaughtUp, isQuorum } from './followers.js';
 import type { Change } from './membership.js';
 import type { ConfigurationAt } from './options.js';
 import type { Progress } from './progress.js';
@@ -192,6 +192,11 @@ export class RaftStatus {
   /** Leader only: whether the member's replication lag is less than an election timeout. */
   hasCaughtUp(id: NodeId): boolean {
     return this.state.isLeader() && hasCaughtUp(this.state, id);
+  }
+
+  /** Leader only: whether the members in `available` could commit an entry if the voters were `voters`. */
+  isQuorum(voters: readonly NodeId[], available: readonly NodeId[]): boolean {
+    return this.state.isLeader() && isQuorum(this.state, voters, available);
   }
 
   /** Leader only: members whose storage was replaced after they joined. */

@@ -107,8 +107,8 @@ export interface MembershipOptions extends CallOptions {
    */
   readonly failIfBehind?: boolean | undefined;
   /**
-   * Skips the reachability check. Default false: nothing is appended until the member responds at its new address, and
-   * the change is rejected if it does not respond within seconds (`RAFT_MEMBER_UNREACHABLE`, with the reason).
+   * Skips the check of new addresses. Default false: nothing is appended until the member responds at its new address,
+   * and the change is rejected if it does not respond within seconds (`RAFT_MEMBER_UNREACHABLE`, with the reason).
    */
   readonly allowUnreachable?: boolean | undefined;
 }
@@ -305,10 +305,16 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * `forward`). Throws {@link MembershipError}, {@link InvalidArgumentError}, {@link NotLeaderError} (also if the
    * leader's version does not accept forwarded calls), and like {@link RaftNode.propose}.
    *
+   * A change of the voters starts only once a majority of the new voters has responded to the leader. Otherwise it
+   * would stop all writes, so it is rejected with `RAFT_MEMBER_UNREACHABLE`, which names the missing voters.
+   *
    * Use this in a member's own process. A remote client makes the same change with `changeMembers`.
    */
   changeMembership(change: MembershipChange, options?: MembershipOptions): Promise<Membership>;
-  /** Previews a change without applying it. Leader only. Throws the errors that the change would throw immediately. */
+  /**
+   * Previews a change without applying it. Leader only. Throws the errors that the change would throw immediately. It
+   * contacts no member, so unlike a client's `previewMembers`, it does not check that the new voters are responding.
+   */
   previewMembership(change: MembershipChange, options?: Pick<MembershipOptions, 'expected'>): MembershipPreview;
   /**
    * Transfers leadership to `target`, or to the most up-to-date voter (thesis, section 3.10). Resolves once that node

@@ -34,6 +34,14 @@ async function change(
   return outcome;
 }
 
+/** Runs `fault` when the member appends its next change, which it does only after the new voters have responded. */
+function whenAppended({ node }: Member, fault: () => void): void {
+  const off = node.on('membership', () => {
+    off();
+    fault();
+  });
+}
+
 const leader = (): Member => {
   const found = cluster.members.find(({ node }) => node.status().role === 'leader');
   if (found === undefined) throw new Error('no leader');
@@ -288,7 +296,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
   test('a caller that aborts a change learns that it may still take effect', async () => {
     cluster = testCluster();
     const first = await cluster.elect();
-    for (const id of ['2', '3']) cluster.network.isolate(id);
+    whenAppended(first, () => cluster.network.isolate('1'));
     const controller = new AbortController();
     const aborted = watch(first.node.changeMembership({ remove: ['3'] }, { signal: controller.signal }));
     await cluster.clock.advance(50);
@@ -302,10 +310,9 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
     const first = await cluster.elect();
     // The leader sends the change, and then stops receiving responses.
     const outcome = watch(first.node.changeMembership({ remove: ['3'] }, { timeoutMs: 20_000 }));
-    await cluster.clock.turn();
-    cluster.network.cutOneWay('2', '1');
-    cluster.network.cutOneWay('3', '1');
+    whenAppended(first, () => ['2', '3'].forEach((id) => cluster.network.cutOneWay(id, '1')));
     await cluster.clock.advance(2000);
+    expect(outcome.end).toBe('hanging');
     cluster.network.heal();
     await cluster.clock.advance(3000);
     expect(outcome.value).toMatchObject({ voters: ['1', '2'], outgoing: [] });
@@ -314,7 +321,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
   test('a deposed leader whose log is replaced by a snapshot does not report its change as committed', async () => {
     cluster = testCluster({ options: { retainedEntries: 0 } });
     const first = await cluster.elect();
-    cluster.network.isolate('1');
+    whenAppended(first, () => cluster.network.isolate('1'));
     const outcome = watch(first.node.changeMembership({ remove: ['3'] }, { timeoutMs: 60_000 }));
     await cluster.clock.advance(2000);
     const second = leader();
@@ -333,7 +340,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
   test('stopping the node ends a pending membership change call', async () => {
     cluster = testCluster();
     const first = await cluster.elect();
-    for (const id of ['2', '3']) cluster.network.isolate(id);
+    whenAppended(first, () => cluster.network.isolate('1'));
     const logged = watch(first.node.changeMembership({ remove: ['3'] }));
     await cluster.clock.advance(50);
     await first.node.stop();

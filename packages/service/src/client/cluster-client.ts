@@ -103,7 +103,10 @@ export class ClusterClient {
     return membership;
   }
 
-  /** Previews a membership change, or rejects with the error that the change would cause. */
+  /**
+   * Previews a membership change, or rejects with the error that the change would cause. That includes
+   * `RAFT_MEMBER_UNREACHABLE` if the new voters would have no responding majority.
+   */
   async previewMembers(
     change: MembershipChange,
     options: CallOptions & Pick<MembershipOptions, 'expected'> = {},

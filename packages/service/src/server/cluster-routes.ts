@@ -1,4 +1,5 @@
 import { type CallOptions, InvalidArgumentError } from '@raft/core';
+import { membershipControlOf } from '@raft/core/internal';
 import { decodeMessage, kvV1 } from '@raft/proto';
 import { checkToProto } from '../wire/check.js';
 import { changeFrom, membershipToProto, previewToProto } from '../wire/membership.js';
@@ -98,11 +99,17 @@ async function members(context: ServiceContext, _: Uint8Array, options: CallOpti
   return { members: { membership: membershipToProto(context.node.status().membership) } };
 }
 
-async function previewMembers({ node, role }: ServiceContext, body: Uint8Array): Promise<ResponseBody> {
+async function previewMembers(
+  { node, role }: ServiceContext,
+  body: Uint8Array,
+  options: CallOptions,
+): Promise<ResponseBody> {
   role.checkLeader();
-  const { change, expectedIndex } = decodeMessage(kvV1.PreviewMembersRequest, body, 'preview-members request');
-  const expected = expectedIndex ?? undefined;
-  return { previewMembers: previewToProto(node.previewMembership(changeFrom(change), { expected })) };
+  const request = decodeMessage(kvV1.PreviewMembersRequest, body, 'preview-members request');
+  const change = changeFrom(request.change);
+  const preview = node.previewMembership(change, { expected: request.expectedIndex ?? undefined });
+  await membershipControlOf(node)?.confirmQuorum(change, options);
+  return { previewMembers: previewToProto(preview) };
 }
 
 async function changeMembers({ node }: ServiceContext, body: Uint8Array, options: CallOptions): Promise<ResponseBody> {

@@ -7,7 +7,7 @@ import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
 import { describeWipe } from '../../util/remedies.js';
 
 /** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
-const MAX_WAIT_MS = 5000;
+export const MAX_WAIT_MS = 5000;
 const RETRY_DELAY_MS = 200;
 const NOT_PROBED = 'not probed yet';
 const UPGRADE = 'start it with the same version as the cluster';

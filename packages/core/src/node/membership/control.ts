@@ -6,7 +6,7 @@ import type { Logger } from '../../logger.js';
 import type { RecoveryContext } from '../../state-machine.js';
 import type { Transport } from '../../transport.js';
 import type { Address, Configuration, LogIndex, NodeId } from '../../types.js';
-import type { AutopilotStatus, MembershipChange, MembershipOptions } from '../api.js';
+import type { AutopilotStatus, CallOptions, MembershipChange, MembershipOptions } from '../api.js';
 import type { VerifiedBackup } from '../backup/restore.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import type { Founder } from '../founding/founder.js';
@@ -215,8 +215,17 @@ export class MembershipControl {
   /** Like `RaftNode.changeMembership` on the leader, for addresses that the caller has checked. */
   change(change: MembershipChange, options: MembershipOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      this.#host.changes.add(change, options, { resolve, reject }, { checksAddresses: false });
+      this.#host.changes.add(change, options, { resolve, reject }, { checksMembers: false });
       this.#host.steps.schedule();
+    });
+  }
+
+  /** Leader only. Rejects as `RaftNode.changeMembership` would if the new voters have no responding majority. */
+  confirmQuorum(change: MembershipChange, options: CallOptions): Promise<void> {
+    const { changes, raft, steps } = this.#host;
+    return new Promise((resolve, reject) => {
+      changes.confirmQuorum(raft, change, options, { resolve, reject });
+      steps.schedule();
     });
   }
 
