@@ -50,6 +50,15 @@ test('the recipes import, correct, export and subscribe to rows on three servers
 
   writeFileSync(join(cwd, 'users.jsonl'), `${lines.slice(0, 1500).join('')}{"key":`);
   expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('SyntaxError') });
+  const [first, accented] = [lineOf('ada'), lineOf('zoe', 'zoé@example.com')];
+  for (const [content, problem] of [
+    [`${first}\r\n{"key":\n${first}`, 'line 3: SyntaxError'],
+    [Buffer.from(first + accented, 'latin1'), 'line 2: Error: not UTF-8'],
+    [Buffer.from(first, 'utf16le'), 'line 1: Error: not UTF-8'],
+  ] as const) {
+    writeFileSync(join(cwd, 'users.jsonl'), content);
+    expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining(problem) });
+  }
   await type('npx tsx correct.ts');
   expect((await start('npx tsx correct.ts').ended).stderr).toContain('the email is ada@example.org');
   writeFileSync(join(cwd, 'users.jsonl'), `${lines.join('')}\n`);
@@ -61,7 +70,8 @@ test('the recipes import, correct, export and subscribe to rows on three servers
 
   const live = start('npx tsx live.ts');
   await Promise.all([live.says(/^first /m), live.says(/^second \{"items":\[\{"key":"user-100019"/m)]);
-  writeFileSync(join(cwd, 'users.jsonl'), lineOf('bob'));
+  // As saved on Windows, with a byte order mark and blank lines.
+  writeFileSync(join(cwd, 'users.jsonl'), `\uFEFF${lineOf('bob').trim()}\r\n\r\n \r\n`);
   await type(importing);
   await live.says(/^first .*"ada".*"bob".*"user-100018@example.com"\}\}\]\}$/m);
 });
