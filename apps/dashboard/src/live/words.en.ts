@@ -157,7 +157,7 @@ export const words = {
   hasFailed: (job: string) => `The last run of job ${job} failed.`,
   lowMemory: (percent: number) => `The store uses ${percent}% of its memory limit.`,
   heapHigh: (id: string, percent: number) =>
-    `The JavaScript heap of node ${id} is ${percent}% full. Free memory, or raise node --max-old-space-size.`,
+    `The JavaScript heap of node ${id} is ${percent}% full. Free memory, or raise node --max-old-space-size, to at most 75% of the available memory.`,
   alarmsFail: (alarms: number) =>
     `${alarms === 1 ? '1 alarm is' : `${count(alarms)} alarms are`} failing. See alarm_failed in the leader's log.`,
   deployWaits: (version: number, ids: readonly string[]) =>

@@ -142,7 +142,7 @@ export const words: LiveWords = {
   hasFailed: (job) => `任务 ${job} 上次运行失败。`,
   lowMemory: (percent) => `存储已使用内存上限的 ${percent}%。`,
   heapHigh: (id, percent) =>
-    `节点 ${id} 的 JavaScript 堆已使用 ${percent}%。请释放内存，或调高 node --max-old-space-size。`,
+    `节点 ${id} 的 JavaScript 堆已使用 ${percent}%。请释放内存，或调高 node --max-old-space-size，但不要超过可用内存的 75%。`,
   alarmsFail: (alarms) => `${count(alarms)} 个定时器（alarm）执行失败。请查看领导者日志中的 alarm_failed。`,
   deployWaits: (version, ids) => `正在等待节点 ${ids.join('、')}，之后才能切换到版本 ${version}。`,
   deployHeld: (version) => `已通过 automatic: false 暂缓切换到版本 ${version}。`,

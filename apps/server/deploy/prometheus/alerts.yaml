@@ -78,7 +78,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: 'The JavaScript heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. If the replicated state is the cause, all members will crash together. Free memory, or raise node --max-old-space-size. See docs/operations/monitoring.md#heap.'
+          summary: 'The JavaScript heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. If the replicated state is the cause, all members will crash together. Free memory, or raise node --max-old-space-size, to at most 75% of the available memory. See docs/operations/monitoring.md#heap.'
       - alert: RaftPeerLags
         expr: raft_peer_lag_entries > 10000
         for: 5m

@@ -28,6 +28,7 @@ interface Builtins {
       disconnect(): void;
     };
   };
+  readonly 'node:os': { totalmem(): number };
   readonly 'node:worker_threads': { readonly resourceLimits: { readonly maxYoungGenerationSizeMb?: number } };
 }
 
@@ -35,6 +36,7 @@ interface Process {
   readonly versions?: Readonly<Record<string, string>>;
   readonly execArgv?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  constrainedMemory?(): number | undefined;
   getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
 }
 
@@ -47,6 +49,8 @@ const GARBAGE_BYTES_PER_MS = MiB;
 const CONFIRM_MS = 5000;
 /** The largest young generation that V8 chooses without a flag. */
 const MAX_DEFAULT_YOUNG_MIB = 192;
+/** The smallest old generation that V8 chooses without a flag. */
+const MIN_DEFAULT_OLD_MIB = 256;
 
 /** All nodes in a thread share its heap, so they share one observer. */
 const watchers = new Set<readonly [key: unknown, logger: Logger]>();
@@ -61,7 +65,10 @@ export function heapUsage(): HeapUsage | undefined {
 /** Warns when live data nears the heap limit, once for each distinct `key`. Returns a function that stops watching. */
 export function watchHeap(key: unknown, logger: Logger): () => void {
   const watcher = [key, logger] as const;
-  if (usage?.isHigh === true && !new Map(watchers).has(key)) report(logger, usage);
+  if (!new Map(watchers).has(key)) {
+    checkContainer(logger);
+    if (usage?.isHigh === true) report(logger, usage);
+  }
   watchers.add(watcher);
   stopObserving ??= observe();
   return () => {
@@ -72,11 +79,36 @@ export function watchHeap(key: unknown, logger: Logger): () => void {
   };
 }
 
-function observe(): (() => void) | undefined {
+function nodeProcess(): Process | undefined {
   const { process } = globalThis as { process?: Process };
   // Bun and Deno imitate these modules, but their collections and limits are not those of Node.js.
   const { node, bun, deno } = process?.versions ?? {};
-  if (process?.getBuiltinModule === undefined || node === undefined || (bun ?? deno) !== undefined) return undefined;
+  return process?.getBuiltinModule && node !== undefined && (bun ?? deno) === undefined ? process : undefined;
+}
+
+/** Without a container, Node.js reports undefined, 0 or 2^64, depending on its version and the platform. */
+const containerBytesOf = (process: Process): number => process.constrainedMemory?.() || Infinity;
+
+/**
+ * V8 collects too rarely in a heap that is larger than its container, so even a lower threshold for `heap_high` would not be
+ * seen in time. The default limit is not reported, although a very small container is below it.
+ */
+function checkContainer(logger: Logger): void {
+  const process = nodeProcess();
+  if (process === undefined) return;
+  const [limitBytes, containerBytes] = [oldGenerationLimit(process), containerBytesOf(process)];
+  if (limitBytes < containerBytes || limitBytes <= MIN_DEFAULT_OLD_MIB * MiB) return;
+  const [limit, container] = [limitBytes, containerBytes].map((bytes) => Math.round(bytes / MiB));
+  logger(
+    'warn',
+    `the JavaScript heap may grow to ${limit} MiB, but the container's memory limit is ${container} MiB, so this process can be killed without a heap_high warning; lower node --max-old-space-size to at most 75% of the container's memory, or give the container more memory`,
+    { event: 'heap_exceeds_container', limitBytes, containerBytes },
+  );
+}
+
+function observe(): (() => void) | undefined {
+  const process = nodeProcess();
+  if (process === undefined) return undefined;
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver, constants } = process.getBuiltinModule('node:perf_hooks');
   const limitBytes = oldGenerationLimit(process);
@@ -119,19 +151,27 @@ export class LiveSize {
 }
 
 /** V8 reports only the sum of both generations' limits, and in a small heap the young one can be the larger part. */
-function oldGenerationLimit(process: Process): number {
+export function oldGenerationLimit(process: Process): number {
   const flags = [process.env?.['NODE_OPTIONS'], ...(process.execArgv ?? [])].join(' ').replaceAll('_', '-');
-  const flagMiB = (name: string): number =>
-    Number([...flags.matchAll(new RegExp(`-max-${name}-space-size="?(\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
+  const flag = (name: string): number =>
+    Number([...flags.matchAll(new RegExp(`-max-${name}="?([\\d.]+)`, 'g'))].at(-1)?.[1] ?? 0);
   const totalMiB = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / MiB;
-  // The main thread does not report its default, which is a few percent of the total.
+  // The main thread does not report its default.
   const { maxYoungGenerationSizeMb = 0 } = process.getBuiltinModule('node:worker_threads').resourceLimits;
   // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
-  const youngMiB = 3 * 2 ** Math.ceil(Math.log2(flagMiB('semi') || maxYoungGenerationSizeMb / 3));
-  // An application may have changed NODE_OPTIONS for its child processes, so the flag has to fit the total.
-  const oldMiB = flagMiB('old');
-  const fits = oldMiB > 0 && oldMiB < totalMiB && totalMiB - oldMiB <= Math.max(youngMiB, MAX_DEFAULT_YOUNG_MIB);
-  return MiB * (fits ? oldMiB : youngMiB < totalMiB ? totalMiB - youngMiB : totalMiB);
+  const youngMiB = 3 * 2 ** Math.ceil(Math.log2(flag('semi-space-size') || maxYoungGenerationSizeMb / 3));
+  const memoryMiB = Math.min(process.getBuiltinModule('node:os').totalmem(), containerBytesOf(process)) / MiB;
+  // The default young generation depends on the version of V8, but the old one is always half of the memory, within limits.
+  const defaultMiB = Math.min(Math.max(memoryMiB / 2, MIN_DEFAULT_OLD_MIB), totalMiB > 4096 ? 4096 : 2048);
+  const candidates = [
+    (memoryMiB * flag('old-space-size-percentage')) / 100,
+    flag('old-space-size'),
+    youngMiB > 0 ? totalMiB - youngMiB : defaultMiB,
+  ];
+  // An application may have changed NODE_OPTIONS for its child processes, so a flag has to fit the total.
+  const fits = (oldMiB: number): boolean =>
+    oldMiB > 0 && oldMiB < totalMiB && totalMiB - oldMiB <= Math.max(youngMiB, MAX_DEFAULT_YOUNG_MIB);
+  return MiB * Math.floor(candidates.find(fits) ?? totalMiB);
 }
 
 function record(liveBytes: number, limitBytes: number): void {
@@ -144,7 +184,7 @@ function record(liveBytes: number, limitBytes: number): void {
 function report(logger: Logger, { liveBytes, limitBytes, isHigh }: HeapUsage): void {
   const [live, limit] = [liveBytes, limitBytes].map((bytes) => Math.round(bytes / MiB));
   const size = `the JavaScript heap holds ${live} of ${limit} MiB after garbage collection`;
-  const warning = `${size}, counting all data in this thread; this node crashes if the heap fills, and so do the other members if the replicated state is the cause; free memory, or raise node --max-old-space-size`;
+  const warning = `${size}, counting all data in this thread; this node crashes if the heap fills, and so do the other members if the replicated state is the cause; free memory, or raise node --max-old-space-size, to at most 75% of the container's or machine's memory`;
   if (isHigh) logger('warn', warning, { event: 'heap_high', liveBytes, limitBytes });
   else logger('info', size, { event: 'heap_normal', liveBytes, limitBytes });
 }
