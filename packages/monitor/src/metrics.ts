@@ -210,6 +210,15 @@ export class Metrics {
         losses.inc(this.#node.status().autopilot?.dataLosses ?? 0);
       },
     });
+    const bugs = new prom.Counter({
+      name: 'raft_state_machine_bugs_total',
+      help: 'Number of commands and queries that threw an error that suggests a bug, such as a TypeError',
+      registers,
+      collect: () => {
+        bugs.reset();
+        bugs.inc(this.#instruments.bugCount());
+      },
+    });
     const taken = counter('snapshots_taken_total', 'Number of snapshots taken');
     const installed = counter('snapshots_installed_total', 'Number of snapshots installed from the leader');
     this.#node.on('snapshot', ({ source }) => (source === 'taken' ? taken : installed).inc());

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { createNode, startNode } from '@raft/core';
+import { createNode, defineStateMachine, startNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import type { StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
@@ -49,6 +49,24 @@ test('reports an overload', async () => {
   expect(text).toContain('\nraft_overloaded 0\n');
   await expect(node.propose(new Uint8Array(1) as never, { waitedMs: 5000 })).rejects.toThrow('overloaded');
   expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_overloaded 1\n');
+});
+
+test('counts bugs in commands and queries', async () => {
+  const functions = { parse: (_: object, json: string): unknown => JSON.parse(json) };
+  const faulty = await startNode({
+    id: '1',
+    bootstrap: { 1: '1' },
+    transport: memoryNetwork().transport,
+    storage: memoryStorage(),
+    stateMachine: defineStateMachine({ initial: {}, commands: functions, queries: functions }),
+    logger() {},
+  });
+  onTestFinished(() => faulty.stop());
+  await expect(faulty.propose(['parse', '{'])).rejects.toThrow('JSON');
+  await expect(faulty.read(['parse', '{'])).rejects.toThrow('JSON');
+  expect(text).toContain('\nraft_state_machine_bugs_total 0\n');
+  const rendered = await new Metrics(instrumentsOf(faulty)!).render([], { version: '1.2.3' });
+  expect(rendered).toContain('\nraft_state_machine_bugs_total 2\n');
 });
 
 test('reports stalled replication', async () => {

@@ -1,6 +1,7 @@
 import { Changes } from '../node/machine/changes.js';
 import { MachineHosts } from '../node/machine/hosts.js';
 import { offerTraits } from '../node/machine/traits.js';
+import { checkQueryError, checkResult } from './bugs.js';
 import { dispatchCalls } from './calls.js';
 import { definitionTraits } from './definition.js';
 import { InitialTracker } from './initial.js';
@@ -28,8 +29,19 @@ function createMachine(model: Model): object {
       queries,
       commandVersions: definition.commandVersions,
       checkCall: (_kind, name, args) => model.checkArguments?.(name, args),
-      execute: store.execute,
-      query: store.query,
+      execute(name, args, index) {
+        const result = store.execute(name, args, index);
+        checkResult(hosts, model, name, result);
+        return result;
+      },
+      query(name, args) {
+        try {
+          return store.query(name, args);
+        } catch (error) {
+          checkQueryError(hosts, model, name, error);
+          throw error;
+        }
+      },
     }),
     snapshot: store.snapshot,
     async restore(chunks: AsyncIterable<Uint8Array>) {

@@ -169,6 +169,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const receipts = traits.versions && new Receipts(this.#options, traits.versions);
     const warnings = new MachineWarnings(options, this.#options, receipts);
     warnings.atStart(traits);
+    this.#instruments.bugCount = () => warnings.bugCount;
     this.#lease = new MachineLease(options.stateMachine, traits, warnings, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
     this.#machine = this.#lease as LeasedMachine<Command, Result, Query, Answer>;

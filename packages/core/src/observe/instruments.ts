@@ -46,6 +46,8 @@ export class Instruments {
   /** The node uses its storage and its transport through this observer. */
   readonly observer: Observer;
   readonly overload: OverloadReport;
+  /** How many commands and queries have thrown an error that suggests a bug. */
+  bugCount: () => number = () => 0;
   /** A state machine sets these when it is attached. */
   machineMetrics: readonly MachineMetric[] = [];
   /** Describes the key-value store for the dashboard, as JSON without values. Set when the store is attached. */

@@ -66,6 +66,7 @@ const alwaysPrinted = new Set<unknown>([
   'migration_failed',
   'replicas_differ',
   'rows_dropped',
+  'state_machine_bug',
   'state_machine_unprotected',
   'unknown_option',
 ]);

@@ -2,6 +2,7 @@ import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
 import { REJECTED } from '../../node/receipts/format.js';
 import { deepCopy } from '../../serializer/deep-copy.js';
 import { requireSync } from '../../util/callbacks.js';
+import { checkResult } from '../bugs.js';
 import { runCommand, runQuery } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { readObjects, writeObjects } from '../keyed/snapshot.js';
@@ -103,6 +104,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     if (transaction.failure !== undefined) throw transaction.failure.error;
     if (transaction.hasReachedUseLimit) hosts.first?.limitReached?.(name, index, TOO_MANY_USES);
     if (!(outcome.result instanceof CommandRejectedError)) warnOfLostChange(name, transaction);
+    checkResult(hosts, model, name, outcome.result);
     return outcome;
   };
 

@@ -8,6 +8,7 @@ import { joined } from '../../node/snapshots/format/chunks.js';
 import { copyThrown } from '../../serializer/deep-copy.js';
 import type { LogIndex } from '../../types.js';
 import { keepCode } from '../../util/kept-code.js';
+import { checkQueryError, checkResult } from '../bugs.js';
 import { dispatchCalls } from '../calls.js';
 import type { CallKind } from '../calls.js';
 import { definitionTraits } from '../definition.js';
@@ -73,6 +74,7 @@ export function createVersionedMachine(chain: Chain): object {
       name === ALARM && alarms !== undefined
         ? alarms.observe(model.isKeyed ? args[0] : '', () => store.execute(name, args, index))
         : store.execute(name, args, index);
+    checkResult(hosts, model, name, result);
     return state.version > 0 && result instanceof CommandRejectedError ? keepCode(result, result.cause) : result;
   }
 
@@ -81,6 +83,7 @@ export function createVersionedMachine(chain: Chain): object {
     try {
       return state.store.query(name, args);
     } catch (error) {
+      checkQueryError(hosts, state.model, name, error);
       if (state.version === 0) throw error;
       // A frozen error cannot be marked.
       throw keepCode(Object.isExtensible(error) ? error : copyThrown(error), error);

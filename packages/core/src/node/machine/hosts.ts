@@ -1,6 +1,16 @@
 import type { Clock } from '../../clock.js';
 import type { LogIndex } from '../../types.js';
 
+/** An error of a command or query that suggests a bug. No field contains a caller's input. */
+export interface Bug {
+  readonly kind: 'command' | 'query';
+  /** A name from the definition. */
+  readonly name: string;
+  readonly errorClass: string;
+  /** The stack frames, innermost first. Empty if the stack is missing or has been edited. */
+  frames(): string[];
+}
+
 /** A node, as our own state machines see it. */
 export interface MachineHost {
   readonly clock: Clock;
@@ -22,6 +32,7 @@ export interface MachineHost {
   runsDiffer?(command: string, part: string): void;
   /** A table command has used `db` too often. Each one is logged, because nobody sees its rejection in a replay. */
   limitReached?(command: string, index: LogIndex, problem: string): void;
+  bugFound?(bug: Bug): void;
   /** Receives a hash of what each table command has written. */
   readonly receipts?: { ran(index: LogIndex, command: string, hash: number): void } | undefined;
   /** Whether every call of a table command runs twice, and not only the first few. */

@@ -4,17 +4,21 @@ import { secondVersion } from '../../consensus/extensions/version-pairs.js';
 import type { Logger } from '../../logger.js';
 import type { LogIndex } from '../../types.js';
 import type { Receipts } from '../receipts/receipts.js';
-import type { MachineHost } from './hosts.js';
+import type { Bug, MachineHost } from './hosts.js';
 import type { MachineTraits } from './traits.js';
 
 const SEE = 'See docs/library/state-machines.md#wrappers';
 const MAX_LISTED = 10;
+const BUG_INTERVAL_MS = 60_000;
+const FRAMES_IN_MESSAGE = 3;
 
 /** Rises whenever a definition encodes or applies commands, which reveals a definition that a wrapper hides. */
 export const definitionCalls: { count: number } = { count: 0 };
 
 /** Thousands of groups can share a transport, and the same code usually configures all of them. */
 const warnedByTransport = new WeakMap<object, Set<string>>();
+/** When each bug was last logged. The keys consist of names from the definitions, which limits their number. */
+const bugTimesByTransport = new WeakMap<object, Map<string, number>>();
 
 /** The node's options, as the application gave them. */
 interface Given {
@@ -35,6 +39,8 @@ export class MachineWarnings implements MachineHost {
   readonly clock: Clock;
   /** Only for a definition with a `version`. */
   readonly receipts: Receipts | undefined;
+  /** Includes the bugs that were not logged. */
+  bugCount = 0;
   readonly #given: Given;
   readonly #options: Resolved;
 
@@ -154,6 +160,23 @@ export class MachineWarnings implements MachineHost {
       command,
       index,
     });
+  }
+
+  bugFound(bug: Bug): void {
+    this.bugCount++;
+    const { errorClass, kind, name } = bug;
+    const summary = `the ${kind} ${name} threw a ${errorClass}`;
+    const times = bugTimesByTransport.get(this.#given.transport) ?? new Map<string, number>();
+    const now = this.clock.now();
+    if (now < (times.get(summary) ?? -Infinity) + BUG_INTERVAL_MS) return;
+    bugTimesByTransport.set(this.#given.transport, times.set(summary, now));
+    const frames = bug.frames();
+    const location = frames.slice(0, FRAMES_IN_MESSAGE).join(', called from ') || 'an unknown location';
+    this.#options.logger(
+      'warn',
+      `${summary}, which suggests a bug, at ${location}; only the caller gets the error's message, and this is logged at most once per minute`,
+      { event: 'state_machine_bug', [kind]: name, errorClass, frames },
+    );
   }
 
   #unprotected(problem: string): void {

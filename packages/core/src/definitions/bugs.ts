@@ -1,0 +1,71 @@
+import { CommandRejectedError } from '../errors.js';
+import type { Bug, MachineHosts } from '../node/machine/hosts.js';
+import { isObject } from '../serializer/objects.js';
+import { builtInNameOf } from '../util/realms.js';
+import { ALARM } from './alarms/command.js';
+import type { Model } from './model.js';
+
+// A remote caller gets no stack, so only the member that runs a call can say where it failed. But a caller's input must not
+// reach the log, and it can be in an error's message, in its name, and even in the function names of its stack. So a report
+// contains only the name of a built-in class, source locations, and words from the function's own source text.
+
+/** Applications rarely throw these to reject a call. */
+const suspectClasses = new Set(['ReferenceError', 'TypeError']);
+/** Applications often throw these, so they count only if the engine has thrown them. */
+const ambiguousClasses = new Set(['RangeError', 'SyntaxError', 'URIError']);
+/** V8 gives this error no code. */
+const STACK_OVERFLOW = 'Maximum call stack size exceeded';
+const MAX_FRAME_LENGTH = 1000;
+
+/** Reports the result of a command if it is a rejection that suggests a bug. Alarms log their own failures. */
+export function checkResult(hosts: MachineHosts, model: Model, name: string, result: unknown): void {
+  if (result instanceof CommandRejectedError && name !== ALARM)
+    report(hosts, 'command', name, model.commands[name], result.cause);
+}
+
+/** Reports what a query has thrown if it suggests a bug. */
+export function checkQueryError(hosts: MachineHosts, model: Model, name: string, error: unknown): void {
+  report(hosts, 'query', name, model.queries[name], error);
+}
+
+function report(hosts: MachineHosts, kind: Bug['kind'], name: string, source: unknown, error: unknown): void {
+  try {
+    const errorClass = classOfBug(error);
+    if (errorClass === undefined) return;
+    hosts.first?.bugFound?.({ kind, name, errorClass, frames: () => safeFrames(error as Error, String(source)) });
+  } catch {
+    // Inspecting a proxy can throw, which must not change the outcome of the call. The caller still gets the error.
+  }
+}
+
+function classOfBug(thrown: unknown): string | undefined {
+  if (!isObject(thrown)) return undefined;
+  const errorClass = builtInNameOf(Reflect.getPrototypeOf(thrown) ?? Object.prototype);
+  const isSuspect = suspectClasses.has(errorClass);
+  // A subclass, or a property such as `code`, shows that the application has prepared the error for its caller.
+  if ((!isSuspect && !ambiguousClasses.has(errorClass)) || Object.keys(thrown).length > 0) return undefined;
+  const error = thrown as Error;
+  // A built-in function, such as JSON.parse, has no source location.
+  const isBug = isSuspect || error.message === STACK_OVERFLOW || framesOf(error)[0]?.endsWith('(<anonymous>)');
+  return isBug === true ? errorClass : undefined;
+}
+
+/** A message can imitate frames, so this returns none unless it is certain where the message ends. */
+function framesOf({ message, name, stack = '' }: Error): string[] {
+  const header = message === '' ? `${name}\n` : `${name}: ${message}\n`;
+  if (!stack.startsWith(header)) return [];
+  const lines = stack.slice(header.length).split('\n');
+  // Additional lines are the rest of a message that was shortened later, or text that was appended to the stack.
+  const { stackTraceLimit = 0 } = Error as { stackTraceLimit?: number };
+  return lines.length <= stackTraceLimit ? lines.filter((line) => line.length <= MAX_FRAME_LENGTH) : [];
+}
+
+function safeFrames(error: Error, source: string): string[] {
+  const words = new Set(source.match(/[\w$]+/g));
+  return framesOf(error).flatMap((line) => {
+    const [, callee = '', location] = /^ +at (?:(.*) \(|async )?(.+:\d+:\d+)\)?$/.exec(line) ?? [];
+    if (location === undefined) return [];
+    const name = callee.slice(callee.lastIndexOf('.') + 1);
+    return [words.has(name) ? `${name} (${location})` : location];
+  });
+}

@@ -1,0 +1,139 @@
+import { afterEach, describe, expect, test } from 'vitest';
+import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
+import { instrumentsOf } from '../../src/observe/instruments.js';
+import { startTickets } from './support/tickets.js';
+import type { Tickets } from './support/tickets.js';
+
+let t: Tickets;
+let records: { message: string; fields: Record<string, unknown> | undefined }[];
+afterEach(() => t.cluster.end());
+
+const SECRET = 'hunter2';
+const FORGED = `x\n    at ${SECRET} (/${SECRET}.js:1:1)`;
+
+const creditsOf = (tenant: unknown): unknown => (tenant as { credits: number }).credits;
+const propertyOf = (holder: unknown, key: string): unknown => (holder as Record<string, unknown>)[key];
+const recurse = (): number => recurse() + 1;
+function raise(error: unknown): never {
+  throw error;
+}
+function editError(input: string, edit: (error: Error) => unknown): void {
+  try {
+    propertyOf(undefined, input);
+  } catch (error) {
+    // Format the stack before the edit.
+    void (error as Error).stack;
+    edit(error as Error);
+    throw error;
+  }
+}
+
+const bugs: Record<string, (input: string) => unknown> = {
+  property: (input) => propertyOf(undefined, input),
+  json: (input) => JSON.parse(input),
+  bigint: (input) => BigInt(input),
+  recursion: recurse,
+  functionName: (input) => ({ [input]: () => creditsOf(undefined) })[input]!(),
+  methodName: (input) => Object.fromEntries([[input, () => creditsOf(undefined)]])[input]!(),
+  shortened: (input) => editError(input, (error) => (error.message = error.message.split('\n')[0]!)),
+  replaced: (input) => editError(input, (error) => (error.message = 'failed')),
+  appended: (input) => editError(input, (error) => (error.stack += `\n${input}`)),
+  renamed: (input) => editError(input, (error) => Object.defineProperty(error, 'name', { value: input })),
+};
+const rejections: Record<string, (input: string) => unknown> = {
+  plain: (input) => raise(new Error(input)),
+  range: (input) => raise(new RangeError(`${input}\n    at JSON.parse (<anonymous>)`)),
+  coded: (input) => raise(Object.assign(new TypeError(input), { code: 'INVALID' })),
+  named: (input) => raise(Object.assign(new TypeError(input), { name: input })),
+  subclass: (input) => raise(new (class extends TypeError {})(input)),
+  object: (input) => raise({ name: 'TypeError', message: input, stack: input }),
+  string: raise,
+  proxy: () => raise(new Proxy({}, { getPrototypeOf: () => raise(new Error('trap')) })),
+};
+
+const functions = {
+  charge: () => creditsOf(undefined),
+  ...Object.fromEntries(
+    Object.entries({ ...bugs, ...rejections }).map(([name, run]) => [
+      name,
+      (...args: unknown[]) => run(args.at(-1) as string),
+    ]),
+  ),
+};
+const common = { commands: functions, queries: functions };
+const tables = { ...common, version: 1, tables: { rows: table() } };
+
+async function start(release: () => object, ids = ['1']): Promise<void> {
+  records = [];
+  t = await startTickets(release, ids, {
+    snapshotThresholdEntries: 0,
+    snapshotThresholdBytes: 0,
+    logger: (_level, message, fields) => void records.push({ message, fields }),
+  });
+}
+const reports = () => records.filter(({ fields }) => fields?.['event'] === 'state_machine_bug');
+const countOf = (id: string): number => instrumentsOf(t.node(id))!.bugCount();
+
+/** The key is for `defineObjects`. */
+async function callBoth(name: string, input: string): Promise<void> {
+  for (const call of [t.propose, t.read])
+    expect(await Promise.allSettled([call('1', name, 'key', input)])).toMatchObject([{ status: 'rejected' }]);
+}
+
+describe.each([
+  ['tables that log commands', defineTables(tables), 3],
+  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' }), 1],
+  ['objects', defineObjects({ ...common, initial: {} }), 3],
+  ['one state', defineStateMachine({ ...common, initial: {} }), 3],
+  ['one state with a version', defineStateMachine({ ...common, version: 1, initial: {} }), 3],
+])('with %s', (_, release, runners) => {
+  test('each member that runs a command with a bug counts it, and logs its location once per minute', async () => {
+    const ids = ['1', '2', '3'];
+    await start(release, ids);
+    for (let i = 0; i < 20; i++) await expect(t.propose('2', 'charge', 'key')).rejects.toThrow("reading 'credits'");
+    await t.clock.advance(1000);
+    expect(ids.map(countOf).filter(Boolean)).toEqual(Array.from({ length: runners }, () => 20));
+    expect(reports()).toHaveLength(runners);
+    expect(reports()[0]).toMatchObject({
+      message: expect.stringMatching(/^the command charge threw a TypeError.* at creditsOf \(.*bugs\.test\.ts:\d+/),
+      fields: { command: 'charge', errorClass: 'TypeError' },
+    });
+    await t.clock.advance(60_000);
+    await expect(t.propose('2', 'charge', 'key')).rejects.toThrow('credits');
+    await t.clock.advance(1000);
+    expect(reports()).toHaveLength(2 * runners);
+  });
+
+  test('a bug in a query is reported', async () => {
+    await start(release);
+    for (let i = 0; i < 3; i++) await expect(t.read('1', 'charge', 'key')).rejects.toThrow('credits');
+    const frames = expect.arrayContaining([expect.stringContaining('creditsOf')]);
+    expect([countOf('1'), reports()]).toMatchObject([3, [{ fields: { query: 'charge', frames } }]]);
+  });
+
+  test.each([SECRET, FORGED])('the input %j does not reach the log', async (input) => {
+    await start(release);
+    for (const name of Object.keys(bugs)) await callBoth(name, input);
+    await expect(t.propose('1', input, 'key')).rejects.toThrow('unknown function');
+    await expect(t.read('1', input, 'key')).rejects.toThrow('unknown function');
+    expect(reports()).toHaveLength(2 * Object.keys(bugs).length);
+    expect(reports().filter(({ fields }) => fields!['error'] !== undefined)).toEqual([]);
+    expect(JSON.stringify(records)).not.toContain(SECRET);
+  });
+
+  test('deliberate rejections are not reported', async () => {
+    await start(release);
+    for (const name of Object.keys(rejections)) await callBoth(name, SECRET);
+    expect([countOf('1'), reports()]).toEqual([0, []]);
+  });
+
+  test('a replay logs a bug at most once', async () => {
+    await start(release);
+    for (let i = 0; i < 20; i++) await expect(t.propose('1', 'charge', 'key')).rejects.toThrow('credits');
+    await t.clock.advance(60_000);
+    records.length = 0;
+    await t.restart('1', release);
+    await t.clock.advance(5000);
+    expect([countOf('1'), reports().length]).toEqual(runners === 1 ? [0, 0] : [20, 1]);
+  });
+});
