@@ -51,6 +51,40 @@ test('shared objects are visited once, and count wherever they appear', () => {
   expect(hashOf(choose(0), choose(1))).not.toBe(hashOf(choose(0), choose(2)));
 });
 
+/** Counts the characters that `run` reads. */
+function charactersRead(run: () => void): number {
+  const original = Object.getOwnPropertyDescriptor(String.prototype, 'charCodeAt')!;
+  let count = 0;
+  Reflect.set(String.prototype, 'charCodeAt', function (this: string, at: number): unknown {
+    count++;
+    return Reflect.apply(original.value, this, [at]);
+  });
+  try {
+    run();
+  } finally {
+    Reflect.defineProperty(String.prototype, 'charCodeAt', original);
+  }
+  return count;
+}
+
+test.each([true, false])('long texts are hashed once per command, not once per row (mayShare: %s)', (mayShare) => {
+  const [text, html, suffix] = ['t', 'h', 's'].map((letter) => letter.repeat(20_000));
+  const writes = Array.from({ length: 100 }, (_, at) =>
+    write({ log: `${at}` }, { text, parts: [html], log: `${at}${suffix}` }, `a\0${at}`),
+  );
+  // The second command reads them again, because nothing is retained between commands.
+  for (let command = 0; command < 2; command++)
+    expect(Math.floor(charactersRead(() => hashWrites(writes, mayShare)) / 20_000)).toBe(3);
+});
+
+test('a repeated long text has the same hash as it has alone', () => {
+  const writes = Array.from({ length: 200 }, (_, at) =>
+    write(undefined, { text: String((at * at) % 37).padStart(1000, 'x') }, `a\0${at}`),
+  );
+  expect(hashWrites(writes, false)).toBe(writes.reduce((sum, each) => (sum + hashWrites([each], false)) | 0, 0));
+  expect(hashWrites(writes, false)).toMatchInlineSnapshot(`-1715828606`);
+});
+
 // Logs hold these values. If one changes, a replay after the upgrade reports a difference.
 test('receipts keep format 1', () => {
   const all = rows();
