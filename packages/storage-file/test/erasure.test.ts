@@ -3,6 +3,7 @@ import { RaftError, seededRandom } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { fileStorage } from '@raft/storage-file';
 import type { OpenMode } from '@raft/storage-file';
+import { variants } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
 
@@ -61,6 +62,45 @@ test.each(['compaction', 'reset'])(
     await storage.close();
   },
 );
+
+/** Opens a log whose active segment has the full size, because its first entry does not fit into a small one. */
+async function withFullSegment({ create, idle }: ReturnType<typeof setUp>, more = {}) {
+  const storage = create(more);
+  await storage.open(identity);
+  await storage.append({ entries: [entry(1, 1, 1000 * KiB)] });
+  await idle();
+  return storage;
+}
+
+test('segments shrink while they end early, and have the full size again under load', async () => {
+  const advance = controlTime();
+  const world = setUp({ segmentBytes: 8192 * KiB });
+  const storage = await withFullSegment(world);
+  const sizes = [world.segments()];
+  for (let index = 1; index <= 3; index++) {
+    await storage.compact(index);
+    advance(10_000);
+    await world.idle();
+    sizes.push(world.segments());
+    await storage.append({ entries: [entry(index + 1, 1)] });
+  }
+  await storage.append({ entries: [entry(5, 1, 600 * KiB)] });
+  await world.idle();
+  sizes.push(world.segments());
+  expect(sizes.map((each) => each.map((bytes) => bytes / KiB))).toEqual([[8192], [4096], [1024], [1024], [1024, 8192]]);
+  await storage.close();
+});
+
+test('a nearly full disk keeps the unused part of a large segment, although a small one would fit', async () => {
+  const world = setUp({ segmentBytes: 8192 * KiB });
+  let free = 1e9;
+  const storage = await withFullSegment(world, { freeBytes: async () => free });
+  free = 40 * 1024 * KiB;
+  await storage.compact(1);
+  await world.idle();
+  expect(world.segments()).toEqual([8192 * KiB]);
+  await storage.close();
+});
 
 test('a segment that still has live entries goes with the next compaction, although appends continue', async () => {
   const { create, hasSecret, idle } = setUp();
@@ -235,5 +275,46 @@ test.each(faults.flatMap((kind) => [100, 200 * KiB].map((bytes) => [kind, bytes]
       if (!isReached) break;
     }
     expect(at).toBeGreaterThan(15);
+  },
+);
+
+// The last append does not fit into the smaller segment.
+test.each(variants(['torn write', ...faults.filter((kind) => kind !== 'torn write')] as const))(
+  '%s at any point of the change to a smaller segment and back loses nothing',
+  async (kind) => {
+    const advance = controlTime();
+    for (let at = 1, isReached = true; isReached; at++) {
+      const world = setUp({ seed: at, segmentBytes: 1280 * KiB });
+      const { create, disk, idle, segments } = world;
+      const storage = await withFullSegment(world);
+      await storage.append({ entries: [entry(2, 1, 220 * KiB)] });
+      advance(10_000);
+      await idle();
+      disk.failAt(at, kind);
+      let acknowledged = 2;
+      const append = (index: number, bytes: number) =>
+        storage.append({ entries: [entry(index, 1, bytes)] }).then(() => void (acknowledged = index));
+      let failure: unknown;
+      Promise.all([storage.compact(2), append(3, 10 * KiB)])
+        .then(idle)
+        .then(() => append(4, 1000 * KiB))
+        .catch((error: unknown) => (failure = error));
+      await idle();
+      await idle();
+      await idle();
+      if (failure !== undefined) expect(failure).toBeInstanceOf(RaftError);
+      isReached = disk.operations >= at;
+      if (!isReached)
+        expect([acknowledged, ...segments().slice(0, 3)]).toEqual([4, 1280 * KiB, 1024 * KiB, 1280 * KiB]);
+      if (kind === 'kill') disk.kill();
+      else disk.crash();
+
+      const again = create();
+      const restored = await again.open(identity);
+      expect(restored.lastIndex, `operation ${at}`).toBeGreaterThanOrEqual(acknowledged);
+      expect(restored.firstIndex).toBeLessThanOrEqual(3);
+      expect((await contentOf(again, restored)).entries).toHaveLength(restored.lastIndex - restored.firstIndex + 1);
+      await again.close();
+    }
   },
 );

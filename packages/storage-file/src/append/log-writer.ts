@@ -25,6 +25,8 @@ const writeBytes = 4 * 1024 * 1024;
 const reserveBytes = 64 * 1024;
 /** Upper bound on the size of a segment's preamble and header. */
 const segmentHeaderBytes = 16 * 1024;
+/** With a smaller segment, even a short burst of appends would have to wait for the next one to be filled. */
+const minEarlySegmentBytes = 1024 * 1024;
 
 export interface LogWriterOptions {
   readonly fileSystem: FileSystem;
@@ -133,7 +135,10 @@ export class LogWriter {
     if (!(await this.#allocator.hasSpaceFor(bytes)) || this.#active !== active || this.#isClosing) return false;
     // Recovery accepts only one unused segment, so the next must not be created before this one has records.
     if (this.#isRotating) return false;
-    if (!(await this.#allocator.prepareEarly(bytes)) || this.#isClosing) return false;
+    // The next segment will probably end as early as this one, but all of it must be filled with zeros. It should stay
+    // less than half full even if the load doubles, because a segment of the full size is prepared at that point.
+    const likelyBytes = Math.max(minEarlySegmentBytes, 2 ** Math.ceil(Math.log2(4 * active.tail)));
+    if (!(await this.#allocator.prepareEarly(Math.min(bytes, likelyBytes))) || this.#isClosing) return false;
     try {
       await this.#enqueue({ entries: [] }, undefined, active);
       return true;
