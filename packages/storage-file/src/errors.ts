@@ -20,7 +20,11 @@ export function storageError(error: unknown, action: string, broken?: 'broken'):
 }
 
 export function diskFull(action: string, options?: { cause?: unknown }): StorageError {
-  return new StorageError('RAFT_STORAGE_FULL', `cannot ${action}: the disk is full; free some space`, options);
+  return new StorageError(
+    'RAFT_STORAGE_FULL',
+    `cannot ${action}: the disk is full; free some space or inodes`,
+    options,
+  );
 }
 
 /** Runs file operations and converts their errors with {@link storageError}, which documents the other arguments. */

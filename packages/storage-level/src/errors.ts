@@ -28,7 +28,7 @@ export function storageError(error: unknown, action: string): StorageError {
   }
   const isFull = codes.has('ENOSPC') || reason === 'diskFull';
   const hint = isFull
-    ? '. Free some space and restart'
+    ? '. Free some space or inodes, and restart'
     : reason === 'unsupported'
       ? unsupportedHint
       : missingFeatureHint(error);

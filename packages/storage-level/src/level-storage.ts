@@ -33,7 +33,7 @@ export interface LevelStorageOptions {
    * `RAFT_STORAGE_FULL`; terms and votes are rejected only below one eighth of it. LevelDB needs up to 156 MiB for
    * compaction, so with a smaller reserve a write may fail, which stops the storage backend. 0 disables the check, so a
    * full disk is always fatal. The threshold for snapshots is up to a quarter higher, or a quarter lower if the log
-   * cannot grow without the snapshot. Default: 256 MiB.
+   * cannot grow without the snapshot. Each free inode counts as at most 4 MiB of free space. Default: 256 MiB.
    */
   readonly reserveBytes?: number | undefined;
   readonly logger?: Logger | undefined;

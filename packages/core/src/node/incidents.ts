@@ -181,7 +181,7 @@ export class Incidents {
   #reportDiskSpace(isFull: boolean): void {
     this.isDiskFull = isFull;
     if (isFull) {
-      this.#logger('error', 'the disk is full; writes are suspended until you free some space', {
+      this.#logger('error', 'the disk is full; writes are suspended until you free some space or inodes', {
         event: 'disk_full',
       });
     } else {

@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { StorageError } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { availableBytes, ignoreUnsupported } from '@raft/storage-common/internal';
-import { writeBufferBytes } from '../leveldb/options.js';
+import { sizeOptions, writeBufferBytes } from '../leveldb/options.js';
 
 /** `data` writes (entries) leave space for `control` writes (terms, votes, compactions, deletions). */
 export type Purpose = 'data' | 'control';
@@ -33,6 +33,9 @@ const compactionBytes = 156 * 1024 * 1024;
 /** The limit for snapshots is up to 1/snapshotShare of the reserve above or below the limit for entries. */
 const snapshotShare = 4;
 
+/** Each table needs an inode, so a free inode counts as the space of one table. */
+const bytesPerInode = sizeOptions.maxFileSize;
+
 const checkEveryMs = 100;
 const checkEveryBytes = 1024 * 1024;
 
@@ -46,6 +49,9 @@ export class Space {
   #checkedAt = Number.NEGATIVE_INFINITY;
   #written = 0;
   #unsettledBytes = 0;
+  #hasSeenFreeInodes = false;
+  /** Whether inodes, rather than bytes, limited the last measurement. */
+  #lacksInodes = false;
 
   constructor(options: SpaceOptions) {
     this.#options = options;
@@ -115,8 +121,10 @@ export class Space {
 
   full(action: string, purpose: Purpose, reserve: number = this.#reserveFor(purpose)): StorageError {
     const { directory } = this.#options;
-    const message = `cannot ${action}: less than ${reserve} bytes are free for ${directory}; free some space or lower reserveBytes`;
-    return new StorageError('RAFT_STORAGE_FULL', message);
+    const cause = this.#lacksInodes
+      ? `too few inodes are free for ${directory}, which must leave ${Math.ceil(reserve / bytesPerInode)} free; delete other files on that file system`
+      : `less than ${reserve} bytes are free for ${directory}; free some space or lower reserveBytes`;
+    return new StorageError('RAFT_STORAGE_FULL', `cannot ${action}: ${cause}`);
   }
 
   #reserveFor(purpose: Purpose): number {
@@ -126,12 +134,23 @@ export class Space {
 
   async #measure(): Promise<number> {
     const { directory, freeBytes } = this.#options;
-    return freeBytes ? freeBytes() : freeBytesIn(directory);
+    if (freeBytes) return freeBytes();
+    const { bytes, inodeBytes } = await freeSpaceIn(directory);
+    // A file system without a limit on inodes may always report that none are free. A real count is not 0 at first,
+    // because LevelDB has just replaced its log and manifest.
+    this.#hasSeenFreeInodes ||= inodeBytes > 0;
+    this.#lacksInodes = this.#hasSeenFreeInodes && inodeBytes < bytes;
+    return this.#lacksInodes ? inodeBytes : bytes;
   }
 }
 
-/** Returns Infinity if the free space is unknown. */
-export async function freeBytesIn(directory: string): Promise<number> {
+/** Returns the free bytes, and the bytes of tables that the free inodes allow. Each is Infinity if it is unknown. */
+export async function freeSpaceIn(directory: string): Promise<{ bytes: number; inodeBytes: number }> {
   const space = await statfs(directory).catch(ignoreUnsupported);
-  return (space && availableBytes(space)) ?? Number.POSITIVE_INFINITY;
+  const bytes = space && availableBytes(space);
+  const hasInodes = space !== undefined && bytes !== undefined && space.files > 0 && space.ffree >= 0;
+  return {
+    bytes: bytes ?? Number.POSITIVE_INFINITY,
+    inodeBytes: hasInodes ? space.ffree * bytesPerInode : Number.POSITIVE_INFINITY,
+  };
 }

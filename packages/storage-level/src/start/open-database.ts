@@ -6,7 +6,7 @@ import type { Logger, StorageIdentity } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
 import { Database } from '../database.js';
 import type { DatabaseOptions, OpenedDatabase } from '../database.js';
-import { freeBytesIn } from '../disk/space.js';
+import { freeSpaceIn } from '../disk/space.js';
 import { createSuperblock, openSuperblock } from '../disk/superblock-file.js';
 import type { OpenSuperblock } from '../disk/superblock-file.js';
 import { storageError, withContext } from '../errors.js';
@@ -39,11 +39,11 @@ export async function openDatabase(
   const warn = (message: string): void => options.logger('warn', message, { event: 'storage_degraded' });
   const release = await withContext(`lock ${path}`, () => lockDirectory(path, warn));
   try {
-    const freeBytes = await withContext(`check the free space in ${path}`, () => freeBytesIn(path));
-    if (freeBytes === Number.POSITIVE_INFINITY && options.reserveBytes > 0) {
+    const { bytes, inodeBytes } = await withContext(`check the free space in ${path}`, () => freeSpaceIn(path));
+    if (bytes === Number.POSITIVE_INFINITY && options.reserveBytes > 0) {
       warn(`the file system of ${path} does not report its free space, so a full disk will stop the node`);
     }
-    const opened = await openLocked(path, identity, freeBytes, options.logger);
+    const opened = await openLocked(path, identity, Math.min(bytes, inodeBytes), options.logger);
     if (opened !== undefined) return new Database(options, { ...opened, path, release });
   } catch (error) {
     await release();
