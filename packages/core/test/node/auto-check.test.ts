@@ -35,6 +35,14 @@ test.each(Object.entries(shops))('%s: logs a difference once, and shows it on ev
   ]);
 });
 
+test('a difference is not only blamed on the application, because a reverted disk causes one too', async () => {
+  shop = await startShop();
+  shop.fees['3'] = 2;
+  await shop.order();
+  await shop.clock.advance(15_000);
+  expect(shop.logged('replicas_differ')[0]?.message).toMatch(/outdated copy of its disk.*back up each state first/);
+});
+
 const DEFAULTS = Object.freeze({ tags: ['a'] });
 const withV8 = (fee: () => unknown) =>
   defineStateMachine({ ...shopDefinition(fee), codec: { encode: serialize, decode: deserialize } })();
