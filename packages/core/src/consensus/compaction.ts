@@ -97,16 +97,18 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
 /**
  * The first entry that a follower can get without a snapshot. Founders write entry 1 themselves, so a follower that lacks
  * it has started empty, without the data that the founders may have imported. With `avoidsReplay`, a follower
- * also gets no entries from before the leader's start, which may have been applied by older code.
+ * also gets no entries from before the leader's start, which may have been applied by older code. A leader that has lost
+ * its snapshot sends them anyway, because it has nothing else to send (`extensions/blocked-candidate.ts`).
  */
 export function firstSendableIndex(
-  { configuration, log, options, startIndex }: RaftState,
+  { configuration, log, needsSnapshot, options, startIndex }: RaftState,
   progress: Pick<Progress, 'mayReplay'>,
 ): LogIndex {
   // A new cluster has nothing to take a snapshot of, and may need a late founder for its first commit.
   const isForming = log.commitIndex === 0 && configuration.learners.length + configuration.returning.length === 0;
   if (isForming) return log.firstIndex;
-  if (options.avoidsReplay === true && !progress.mayReplay) return Math.max(log.firstIndex, 2, startIndex + 1);
+  if (options.avoidsReplay === true && !progress.mayReplay)
+    return Math.max(log.firstIndex, 2, needsSnapshot ? 0 : startIndex + 1);
   return options.mayHaveImportedState === true ? Math.max(log.firstIndex, 2) : log.firstIndex;
 }
 
