@@ -34,11 +34,12 @@ export function bulkOf(message: InstallSnapshot | Propose): Bulk {
     const tail = timeoutsMs === undefined ? nothing : raftV1.Propose.encode({ timeoutsMs }).finish();
     return bulk(Tag.propose, head, Tag.proposeCommands, packedBytes(entries), write, tail);
   }
-  const { round, snapshot, streamId, offset, data, checksum, done } = message;
+  const { round, snapshot, streamId, offset, data, checksum, done, terms = [] } = message;
   checkIntegers(round, streamId, offset, checksum, snapshot.index, snapshot.term, snapshot.configurationIndex);
+  for (const { index, term } of terms) checkIntegers(index, term);
   const before = { round, snapshot: snapshotToProto(snapshot), streamId, offset };
   const head = raftV1.InstallSnapshot.encode(before).finish();
-  const tail = raftV1.InstallSnapshot.encode({ checksum, done }).finish();
+  const tail = raftV1.InstallSnapshot.encode({ checksum, done, terms: [...terms] }).finish();
   const write = (out: Uint8Array, at: number): number => {
     out.set(data, at);
     return at + data.length;

@@ -120,6 +120,9 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     data: bytes,
     checksum: fc.nat(2 ** 32 - 1),
     done: fc.boolean(),
+    terms: fc.option(fc.array(fc.record({ index: integer, term: integer }), { minLength: 1, maxLength: 3 }), {
+      nil: undefined,
+    }),
   }),
   fc.record({
     ...header,

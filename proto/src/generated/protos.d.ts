@@ -844,6 +844,9 @@ export namespace raft {
             /** InstallSnapshot done. */
             done: boolean;
 
+            /** InstallSnapshot terms. */
+            terms: raft.v1.TermRun.$Properties[];
+
             /**
              * Encodes the specified InstallSnapshot message. Does not implicitly {@link raft.v1.InstallSnapshot.verify|verify} messages.
              * @param message InstallSnapshot message or plain object to encode
@@ -889,12 +892,78 @@ export namespace raft {
                 /** InstallSnapshot done */
                 done?: (boolean|null);
 
+                /** InstallSnapshot terms */
+                terms?: (raft.v1.TermRun.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an InstallSnapshot. */
             type $Shape = raft.v1.InstallSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a TermRun.
+         * @deprecated Use raft.v1.TermRun.$Properties instead.
+         */
+        interface ITermRun extends raft.v1.TermRun.$Properties {
+        }
+
+        /** Represents a TermRun. */
+        class TermRun {
+
+            /**
+             * Constructs a new TermRun.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.TermRun.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TermRun index. */
+            index: number;
+
+            /** TermRun term. */
+            term: number;
+
+            /**
+             * Encodes the specified TermRun message. Does not implicitly {@link raft.v1.TermRun.verify|verify} messages.
+             * @param message TermRun message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.TermRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TermRun message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.TermRun & raft.v1.TermRun.$Shape} TermRun
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TermRun & raft.v1.TermRun.$Shape;
+        }
+
+        namespace TermRun {
+
+            /** Properties of a TermRun. */
+            interface $Properties {
+
+                /** TermRun index */
+                index?: (number|null);
+
+                /** TermRun term */
+                term?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TermRun. */
+            type $Shape = raft.v1.TermRun.$Properties;
         }
 
         /**

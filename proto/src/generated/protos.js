@@ -1201,6 +1201,7 @@ export const raft = $root.raft = (() => {
         v1.InstallSnapshot = (function() {
 
             const InstallSnapshot = function (properties) {
+                this.terms = [];
                 if (properties)
                     $assign(this, properties);
             };
@@ -1212,6 +1213,7 @@ export const raft = $root.raft = (() => {
             InstallSnapshot.prototype.data = $util.newBuffer([]);
             InstallSnapshot.prototype.checksum = 0;
             InstallSnapshot.prototype.done = false;
+            InstallSnapshot.prototype.terms = $util.emptyArray;
 
             InstallSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1231,6 +1233,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(53).fixed32(message.checksum);
                 if (message.done != null && $hasOwn.call(message, "done") && message.done !== false)
                     writer.uint32(56).bool(message.done);
+                if (message.terms != null && message.terms.length)
+                    for (let i = 0; i < message.terms.length; ++i)
+                        $root.raft.v1.TermRun.encode(message.terms[i], writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     $writeUnknowns(writer, message);
                 return writer;
@@ -1317,6 +1322,14 @@ export const raft = $root.raft = (() => {
                                 delete message.done;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.terms && message.terms.length))
+                                message.terms = [];
+                            message.terms.push($root.raft.v1.TermRun.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     $readUnknown(reader, message, start, tag, wireType, _depth);
                 }
@@ -1325,6 +1338,78 @@ export const raft = $root.raft = (() => {
             };
 
             return InstallSnapshot;
+        })();
+
+        v1.TermRun = (function() {
+
+            const TermRun = function (properties) {
+                if (properties)
+                    $assign(this, properties);
+            };
+
+            TermRun.prototype.index = 0;
+            TermRun.prototype.term = 0;
+
+            TermRun.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                _depth = $checkDepth(_depth, $util);
+                if (message.index != null && $hasOwn.call(message, "index") && $isNonZero(message.index))
+                    writer.uint32(8).uint64(message.index);
+                if (message.term != null && $hasOwn.call(message, "term") && $isNonZero(message.term))
+                    writer.uint32(16).uint64(message.term);
+                if (message.$unknowns != null)
+                    $writeUnknowns(writer, message);
+                return writer;
+            };
+
+            TermRun.decode = function (reader, length, _end, _depth, _target) {
+                reader = $readerOf(reader);
+                _depth = $checkDepth(_depth, $Reader);
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = $endOfMessage(reader, length);
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.TermRun();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readUint64(reader)) !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    }
+                    $readUnknown(reader, message, start, tag, wireType, _depth);
+                }
+                $leaveMessage(reader, length, end, _end);
+                return message;
+            };
+
+            return TermRun;
         })();
 
         v1.InstallSnapshotResponse = (function() {

@@ -92,6 +92,11 @@ export class RaftLog {
     return index < this.firstIndex - 1 || index > this.lastIndex ? undefined : this.#terms.at(index);
   }
 
+  /** Returns the terms of the entries up to `index`, as far back as they are known. Includes compacted entries. */
+  termHistory(index: LogIndex): readonly TermRun[] {
+    return this.#terms.history(index);
+  }
+
   /**
    * Returns the last index at or before `index` whose term is at most `term`. This is the last position where a log
    * with `term` at `index` can match this one, so the search for a match can skip whole terms (paper, section 5.3).

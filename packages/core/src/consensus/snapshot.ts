@@ -5,7 +5,7 @@ import { stepDown, recognizeLeader } from './election.js';
 import { wakeGroup } from './extensions/quiescence.js';
 import { recordContact } from './extensions/store-identity.js';
 import { completeReads } from './read-index.js';
-import { updateMatchIndex } from './replication.js';
+import { assertCommitted, updateMatchIndex } from './replication.js';
 import type { RaftState } from './state.js';
 
 export type SnapshotChunk = Pick<InstallSnapshot, 'snapshot' | 'streamId' | 'offset' | 'data' | 'checksum' | 'done'>;
@@ -31,12 +31,26 @@ export function receiveInstallSnapshot(state: RaftState, message: InstallSnapsho
     return;
   }
   recognizeLeader(state, message);
+  if (!state.isSwitchingCluster) assertSameHistory(state, message);
   // Indexes never decrease, so only a snapshot beyond its end can replace the log of another cluster.
   if (state.isSwitchingCluster && index <= state.log.lastIndex)
     reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'refused' });
   else if (index > state.log.commitIndex || requestedIndex(state) !== undefined)
     (state.rareEffects.chunks ??= []).push(message);
   else reply(state, { to, term: state.currentTerm, streamId, index, offset, outcome: 'installed' });
+}
+
+/**
+ * The consistency check of AppendEntries, for entries that the leader has compacted. A majority that was restarted from
+ * outdated disks elects a leader without some committed entries, and its snapshot would replace their last copy.
+ *
+ * The entry at `index` is committed on both nodes, so its terms are equal in a correct cluster (State Machine Safety).
+ * If they are equal, so are all earlier entries (Log Matching). Nothing is concluded from a term that is not known.
+ */
+function assertSameHistory({ log }: RaftState, { from, snapshot, terms }: InstallSnapshot): void {
+  const index = Math.min(log.commitIndex, snapshot.index);
+  const run = terms?.findLast((each) => each.index <= index);
+  if (run !== undefined) assertCommitted(log, from, index, run.term);
 }
 
 /** Steps 6 to 8. Called once the snapshot is durable and the state machine has been restored from it. */
@@ -138,7 +152,8 @@ export function snapshotChunk(
   progress.snapshotBytes = Math.max(progress.snapshotBytes, chunk.offset + chunk.data.length);
   const { clusterUuid, id: from } = state;
   const { round } = state.leader;
-  return { type: 'installSnapshot', from, to, term, round, ...chunk, clusterUuid };
+  const terms = state.log.termHistory(chunk.snapshot.index);
+  return { type: 'installSnapshot', from, to, term, round, ...chunk, terms, clusterUuid };
 }
 
 export function receiveInstallSnapshotResponse(state: RaftState, message: InstallSnapshotResponse): void {

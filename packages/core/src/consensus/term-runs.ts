@@ -1,9 +1,14 @@
 import type { LogIndex, Term, TermRun } from '../types.js';
 import { assert } from './assert.js';
 
+/** The most terms that are remembered for compacted entries, and that a snapshot chunk lists. */
+const MAX_HISTORY = 64;
+
 /** The term of every log entry, run-length encoded so that a long log takes little memory. */
 export class TermRuns {
   readonly #runs: TermRun[];
+  /** The latest runs that compaction has dropped or shortened. They are not stored, so a restart forgets them. */
+  #compacted: TermRun[] = [];
 
   /** `runs` begins with the index before the log's first entry. */
   constructor(runs: readonly TermRun[]) {
@@ -25,12 +30,21 @@ export class TermRuns {
 
   compact(index: LogIndex): void {
     const run = this.#runAt(index);
+    this.#compacted = this.history(index);
     this.#runs.splice(0, run + 1, { index, term: (this.#runs[run] as TermRun).term });
   }
 
   /** Drops everything: the log continues after `base`. */
   reset(base: TermRun): void {
     this.#runs.splice(0, this.#runs.length, base);
+    this.#compacted = [];
+  }
+
+  /** Returns the latest runs up to `index`, compacted or not, without gaps. The first one may have begun earlier. */
+  history(index: LogIndex): TermRun[] {
+    return [...this.#compacted, ...this.#runs]
+      .filter((run, position, all) => run.index <= index && run.term !== all[position - 1]?.term)
+      .slice(-MAX_HISTORY);
   }
 
   at(index: LogIndex): Term {

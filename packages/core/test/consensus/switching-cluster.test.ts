@@ -69,6 +69,14 @@ describe('a node that expects another cluster than that of its log', () => {
     });
   });
 
+  it('does not compare the terms of a snapshot with its own log', () => {
+    const cluster = switching();
+    const snapshot = { index: 9, term: 2, configuration: cluster.raft('2').configuration, configurationIndex: 9 };
+    const chunk = { snapshot, streamId: 1, offset: 0, data: new Uint8Array(1), checksum: 0, done: false };
+    const terms = [{ index: 3, term: 2 }];
+    expect(cluster.inject({ type: 'installSnapshot', ...fromNew, ...chunk, terms }).effects.chunks).toHaveLength(1);
+  });
+
   it.each([
     [5, 0],
     [6, 1],

@@ -59,6 +59,28 @@ describe('TermRuns', () => {
     );
   });
 
+  it('remembers the terms of compacted entries', () => {
+    fc.assert(
+      fc.property(logs, fc.array(fc.nat(), { maxLength: 3 }), fc.nat(), (log, cuts, end) => {
+        const runs = runsOf(log);
+        for (const cut of cuts.map((each) => each % log.terms.length).toSorted((a, b) => a - b))
+          runs.compact(log.base + cut);
+        const terms = log.terms.slice(0, 1 + (end % log.terms.length));
+        const starts = [...new Set(terms)].map((term) => ({ index: log.base + terms.indexOf(term), term }));
+        expect(runs.history(log.base + terms.length - 1)).toEqual(starts);
+      }),
+    );
+  });
+
+  it('remembers only the latest 64 terms, and none from before a reset', () => {
+    const runs = runsOf({ base: 0, terms: Array.from({ length: 100 }, (_, term) => term) });
+    runs.compact(99);
+    expect(runs.history(35)).toEqual([]);
+    expect(runs.history(99)).toHaveLength(64);
+    runs.reset({ index: 200, term: 150 });
+    expect(runs.history(200)).toEqual([{ index: 200, term: 150 }]);
+  });
+
   it('requires the term of the entry before the log', () => {
     expect(() => new TermRuns([])).toThrow('the log has no base term');
   });
