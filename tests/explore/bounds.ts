@@ -19,6 +19,10 @@ export const boundNames = [
   // A node restarts, and loses the writes that its disk has not completed.
   'crashes',
   'lostDisks',
+  // A node restarts from a copy of its disk that was made before the first step.
+  'reverts',
+  // A node restarts, and cannot read its snapshot.
+  'corruptSnapshots',
   'fullDisks',
   // The transport tells a follower that its leader has disconnected, whether or not that is true.
   'disconnects',

@@ -81,6 +81,24 @@ export const bugs = {
     replace: 'updateMatchIndex(state, message.from, progress, message.index)',
     with: 'updateMatchIndex(state, message.from, progress, state.log.lastIndex)',
   },
+  'a snapshot is compared with uncommitted entries': {
+    violates: 'assertions',
+    file: 'snapshot.ts',
+    replace: 'Math.min(log.commitIndex, snapshot.index)',
+    with: 'Math.min(log.lastIndex, snapshot.index)',
+  },
+  'compaction forgets the terms of its entries': {
+    violates: 'committed entries stay',
+    file: 'term-runs.ts',
+    replace: 'this.#compacted = this.history(index);',
+    with: '',
+  },
+  'a voter without a snapshot withholds the entries from before its start': {
+    violates: 'recovery',
+    file: 'compaction.ts',
+    replace: 'needsSnapshot ? 0 : ',
+    with: '',
+  },
   'a learner that blocks the election never campaigns': {
     violates: 'recovery',
     file: 'election.ts',

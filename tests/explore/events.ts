@@ -89,13 +89,8 @@ export const leaseRead: Event = {
 const snapshot: Event = {
   label: 'takes a snapshot',
   bound: 'snapshots',
-  isPossible: ({ disk, raft }) => raft.applicableIndex > (disk.snapshot?.meta.index ?? 0),
-  run({ disk, now, raft }) {
-    const index = raft.applicableIndex;
-    const { configuration, index: configurationIndex } = raft.configurationAt(index);
-    disk.snapshot = { meta: { index, term: raft.termAt(index)!, configuration, configurationIndex }, chunks: [] };
-    raft.snapshotTaken(disk.snapshot.meta, now);
-  },
+  isPossible: (server) => server.canTakeSnapshot,
+  run: (server) => server.takeSnapshot(),
 };
 
 export const crash: Event = {
@@ -110,6 +105,24 @@ export const lostDisk: Event = {
   bound: 'lostDisks',
   cancels: 'all',
   run: (server) => server.loseDisk(),
+};
+
+const revert: Event = {
+  label: 'restarts from an outdated copy of its disk',
+  bound: 'reverts',
+  cancels: 'all',
+  run: (server) => server.revert(),
+};
+
+const corruptSnapshot: Event = {
+  label: 'restarts with a corrupt snapshot',
+  bound: 'corruptSnapshots',
+  cancels: 'all',
+  isPossible: ({ disk }) => disk.snapshot !== undefined,
+  run(server) {
+    server.isSnapshotCorrupt = true;
+    server.restart();
+  },
 };
 
 export const fullDisk: Event = {
@@ -164,6 +177,8 @@ export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
     ...timers,
     crash,
     lostDisk,
+    revert,
+    corruptSnapshot,
     fullDisk,
     disconnect,
     slowRun,

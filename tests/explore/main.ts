@@ -57,7 +57,9 @@ function scenarioOf(name: string, { bound = [], deep }: Flags): Scenario {
 const RealCore = await loadCore();
 
 async function modelOf(scenario: Scenario, bug: Bug | undefined): Promise<Model> {
-  return new Model({ Core: bug ? await loadCore(bug) : RealCore, scenario }, new Properties(bug?.violates));
+  // A revert breaks Raft's guarantees. A node may then stop, but must keep the entries that it has committed.
+  const only = bug?.violates ?? (scenario.bounds.reverts === undefined ? undefined : 'committed entries stay');
+  return new Model({ Core: bug ? await loadCore(bug) : RealCore, scenario }, new Properties(only));
 }
 
 function summarize(result: Result): string {

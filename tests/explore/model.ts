@@ -9,7 +9,7 @@ import { Server } from './server.js';
 import type { Setup } from './server.js';
 import { Transitions } from './transitions.js';
 import type { Pending, ServerState } from './transitions.js';
-import { cached } from './values.js';
+import { cached, copy } from './values.js';
 
 /**
  * A state of the cluster. Operations enter `queue`, and the search decides the fate of each in that order: it completes,
@@ -189,5 +189,6 @@ function initialServers(setup: Setup): Server[] {
     servers[0]!.raft.changeMembership({ add: joiners }, 0);
     settle(servers);
   }
+  if (setup.scenario.bounds.reverts !== undefined) for (const server of servers) server.diskCopy = copy(server.disk);
   return servers;
 }

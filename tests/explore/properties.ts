@@ -9,6 +9,7 @@ export const propertyNames = [
   'log matching',
   'leader completeness',
   'state machine safety',
+  'committed entries stay',
   'linearizable reads',
   'one lease holder',
   'recovery',
@@ -26,7 +27,7 @@ export class Violation extends Error {
   }
 }
 
-/** A compacted entry has no `content`, and only the last one has a `term`. */
+/** A compacted entry has no `content`, and without reverts, only the last one has a `term`. */
 interface Slot {
   readonly term: Term | undefined;
   readonly content: string | undefined;
@@ -83,9 +84,14 @@ export class Properties {
     const log: Slot[] = [];
     for (let index = 1; index <= raft.lastIndex; index++) {
       const entry = server.entryAt(index);
-      log.push({ term: raft.termAt(index), content: entry && fingerprint(entry) });
+      log.push({ term: server.termAt(index), content: entry && fingerprint(entry) });
     }
-    const standing = idOf(`${server.disk.storeId} ${raft.configurationIndex} ${raft.termAt(raft.lastIndex)}`);
+    // Whether a voter without a snapshot can help a candidate depends on where their logs and that snapshot end.
+    const ends = server.setup.scenario.bounds.corruptSnapshots && [
+      raft.lastIndex,
+      server.isSnapshotCorrupt && server.state.startIndex,
+    ];
+    const standing = idOf([server.disk.storeId, raft.configurationIndex, raft.termAt(raft.lastIndex), ends].join());
     const leads = raft.role === 'leader';
     const view = {
       id: server.disk.storeId,
@@ -105,6 +111,9 @@ export class Properties {
       const index = before.log.findIndex((slot, position) => conflicts(slot, after.log[position])) + 1;
       if (index > 0) this.violated('leader append-only', `leader ${after.id} overwrote or deleted its entry ${index}`);
     }
+    const committed = before.log.slice(0, Math.min(before.commitIndex, after.commitIndex));
+    const replaced = committed.findIndex((slot, position) => conflicts(slot, after.log[position])) + 1;
+    if (replaced > 0) this.violated('committed entries stay', `${after.id} replaced its committed entry ${replaced}`);
     for (const { id: required, index = Infinity } of reads) {
       if (index >= required) continue;
       const message = `${after.id} reads at index ${index}, but entry ${required} was committed before the read began`;

@@ -104,6 +104,7 @@ function hasConverged({ raft: { configuration, lastIndex, role } }: Server, serv
   if (role !== 'leader' || configuration.outgoing.length > 0) return false;
   const members = membersOf(configuration);
   return servers.every(
-    ({ id, raft }) => !members.has(id) || (raft.commitIndex === lastIndex && !raft.awaitsReadmission),
+    ({ id, isSnapshotCorrupt, raft }) =>
+      !members.has(id) || (raft.commitIndex === lastIndex && !raft.awaitsReadmission && !isSnapshotCorrupt),
   );
 }

@@ -129,6 +129,28 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { duplicates: 1 },
     bug: 'an installed snapshot acknowledges the whole log',
   },
+  'snapshot-check': {
+    voters,
+    bounds: { writes: 1, timeouts: 2, snapshots: 2, heartbeats: 1 },
+    only: { writes: [1], timeouts: [2, 3], snapshots: [1, 2], heartbeats: [2], crashes: [1] },
+    deep: { crashes: 1 },
+    bug: 'a snapshot is compared with uncommitted entries',
+  },
+  'snapshot-after-revert': {
+    voters,
+    bounds: { writes: 2, reverts: 1, timeouts: 1, snapshots: 1, heartbeats: 1 },
+    only: { reverts: [2], timeouts: [2], snapshots: [2], heartbeats: [2], crashes: [1] },
+    deep: { crashes: 1 },
+    bug: 'compaction forgets the terms of its entries',
+  },
+  'corrupt-snapshot': {
+    voters,
+    options: { avoidsReplay: true, retainedEntries: 10 },
+    bounds: { writes: 1, heartbeats: 1, snapshots: 1, corruptSnapshots: 1, timeouts: 1 },
+    only: { writes: [1], heartbeats: [1], snapshots: [2], corruptSnapshots: [2] },
+    deep: { timeouts: 2 },
+    bug: 'a voter without a snapshot withholds the entries from before its start',
+  },
   joint: {
     ...replacement,
     changes: [...replacement.changes, { add: ['4'], remove: ['1'] }],

@@ -1,10 +1,12 @@
-import type { Entry, InstallSnapshot, LogIndex, Message, NodeId } from '@raft/core';
+import type { Entry, InstallSnapshot, LogIndex, Message, NodeId, Term } from '@raft/core';
 import type { Effects, InitialState, Raft, RaftOptions } from '@raft/core/consensus';
 import { emptyConfiguration } from '../../packages/core/src/consensus/configuration.js';
+import { NO_STREAM } from '../../packages/core/src/consensus/snapshot.js';
 import type { RaftState } from '../../packages/core/src/consensus/state.js';
 import { EntryType } from '../../packages/core/src/types.js';
 import { Disk } from '../../packages/testkit/src/simulator/core/disk.js';
 import type { Scenario } from './scenarios.js';
+import { copy } from './values.js';
 
 /** A node's default timing and features. The size limits are never reached, and snapshots retain no entries. */
 export const defaults: Omit<RaftOptions, 'id' | 'storeId' | 'random'> = {
@@ -49,6 +51,11 @@ export class Server {
   installs: (InstallSnapshot | 'first')[] = [];
   /** Set while a sole founder that has lost its disk has received nothing, and so cannot know that it had a cluster. */
   isUnaware = false;
+  isSnapshotCorrupt = false;
+  /** The disk that a revert restores. */
+  diskCopy: Disk | undefined;
+  /** With reverts, a snapshot's data is the term of each entry, so that the properties can see what it replaces. */
+  snapshotTerms: Term[] = [];
   readmits: boolean;
   now = 0;
   lostDisks = 0;
@@ -85,7 +92,7 @@ export class Server {
     if (scenario.bounds.reads !== undefined) this.restarts++;
     const seed = (100 * this.restarts + 10 * this.lostDisks + Number(id)) / 1e6;
     const options = { ...defaults, ...scenario.options, id, storeId: disk.storeId, random: () => seed };
-    const stored = disk.restore();
+    const stored = { ...disk.restore(), needsSnapshot: this.isSnapshotCorrupt };
     this.raft = new Core(options, { ...stored, ...this.foundingOptions(stored) }, this.now);
     this.isUnaware = this.lostDisks > 0 && this.state.founding?.configuration.voters.length === 1;
     this.raft.allowContinuingAlone(scenario.continuesAlone === true);
@@ -107,6 +114,30 @@ export class Server {
     this.restart();
   }
 
+  revert(): void {
+    this.disk = copy(this.diskCopy!);
+    this.snapshotTerms = [];
+    this.restart();
+  }
+
+  get canTakeSnapshot(): boolean {
+    return !this.isSnapshotCorrupt && this.raft.applicableIndex > (this.disk.snapshot?.meta.index ?? 0);
+  }
+
+  takeSnapshot(): void {
+    const { disk, now, raft } = this;
+    const index = raft.applicableIndex;
+    const { configuration, index: configurationIndex } = raft.configurationAt(index);
+    disk.snapshot = { meta: { index, term: raft.termAt(index)!, configuration, configurationIndex }, chunks: [] };
+    if (this.diskCopy !== undefined)
+      this.snapshotTerms = Array.from({ length: index }, (_, position) => this.termAt(position + 1)!);
+    raft.snapshotTaken(disk.snapshot.meta, now);
+  }
+
+  termAt(index: LogIndex): Term | undefined {
+    return this.raft.termAt(index) ?? this.snapshotTerms[index - 1];
+  }
+
   complete(operation: Operation): void {
     const { disk, now, raft } = this;
     if (operation === 'write') return raft.persisted(disk.sync(), now);
@@ -114,10 +145,19 @@ export class Server {
     if (operation !== 'install') return raft.receive(operation, now);
     const install = this.installs.shift()!;
     if (install === 'first') return this.storeFirstSnapshot();
-    const { from: to, snapshot: meta, streamId, term } = install;
-    if (meta.index > (disk.snapshot?.meta.index ?? 0)) disk.snapshot = { meta, chunks: [] };
+    const { data, from: to, snapshot: meta, streamId, term } = install;
+    const storedIndex = disk.snapshot?.meta.index ?? 0;
+    const response = { to, term, streamId, index: meta.index, offset: 0 };
+    // An older snapshot cannot replace a corrupt one, because the entries in between may be compacted.
+    if (this.isSnapshotCorrupt && meta.index < storedIndex)
+      return raft.chunkReceived({ ...response, index: storedIndex, outcome: 'refused' }, now);
+    this.isSnapshotCorrupt = false;
+    if (meta.index > storedIndex) {
+      disk.snapshot = { meta, chunks: [] };
+      this.snapshotTerms = [...data];
+    }
     raft.snapshotInstalled(meta, now);
-    raft.chunkReceived({ to, term, streamId, index: meta.index, offset: 0, outcome: 'installed' }, now);
+    raft.chunkReceived({ ...response, outcome: 'installed' }, now);
   }
 
   storeFirstSnapshot(): void {
@@ -152,9 +192,14 @@ export class Server {
       this.installs.push('first');
       output.started.push('install');
     }
+    for (const { from, outcome, streamId } of effects.snapshotAcks)
+      if (outcome === 'refused' && streamId !== NO_STREAM) raft.snapshotFailed(from, now);
     for (const { peer, term } of effects.snapshotsToSend) {
+      // As with a definition, the follower gets a current snapshot.
+      if (this.state.options.avoidsReplay === true && this.canTakeSnapshot) this.takeSnapshot();
       const snapshot = disk.snapshot!.meta;
-      const chunk = { snapshot, streamId: snapshot.index, offset: 0, data: new Uint8Array(), checksum: 0, done: true };
+      const data = Uint8Array.from(this.snapshotTerms);
+      const chunk = { snapshot, streamId: snapshot.index, offset: 0, data, checksum: 0, done: true };
       const message = raft.snapshotChunk(peer, term, chunk);
       if (message !== undefined) output.started.push(message);
     }
