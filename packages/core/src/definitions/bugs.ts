@@ -16,6 +16,7 @@ const ambiguousClasses = new Set(['RangeError', 'SyntaxError', 'URIError']);
 /** V8 gives this error no code. */
 const STACK_OVERFLOW = 'Maximum call stack size exceeded';
 const MAX_FRAME_LENGTH = 1000;
+const FRAME = /^ +at .*(?::\d+:\d+\)?|<anonymous>\)?|\((?:native|index \d+)\))$/;
 
 /** Reports the result of a command if it is a rejection that suggests a bug. Alarms log their own failures. */
 export function checkResult(hosts: MachineHosts, model: Model, name: string, result: unknown): void {
@@ -57,7 +58,9 @@ function framesOf({ message, name, stack = '' }: Error): string[] {
   const lines = stack.slice(header.length).split('\n');
   // Additional lines are the rest of a message that was shortened later, or text that was appended to the stack.
   const { stackTraceLimit = 0 } = Error as { stackTraceLimit?: number };
-  return lines.length <= stackTraceLimit ? lines.filter((line) => line.length <= MAX_FRAME_LENGTH) : [];
+  if (lines.length > stackTraceLimit || lines.some((line) => line.length > MAX_FRAME_LENGTH)) return [];
+  // With a higher limit, the count proves little. A line break in a method's name also splits a frame.
+  return lines.every((line) => FRAME.test(line)) ? lines : [];
 }
 
 function safeFrames(error: Error, source: string): string[] {

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
 import { instrumentsOf } from '../../src/observe/instruments.js';
 import { startTickets } from './support/tickets.js';
@@ -118,6 +118,16 @@ describe.each([
     await expect(t.read('1', input, 'key')).rejects.toThrow('unknown function');
     expect(reports()).toHaveLength(2 * Object.keys(bugs).length);
     expect(reports().filter(({ fields }) => fields!['error'] !== undefined)).toEqual([]);
+    expect(JSON.stringify(records)).not.toContain(SECRET);
+  });
+
+  test('an input with line breaks does not reach the log with a higher stackTraceLimit', async () => {
+    const { stackTraceLimit } = Error;
+    onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit));
+    Error.stackTraceLimit = 50;
+    await start(release);
+    for (const name of Object.keys(bugs)) await callBoth(name, `a\n    at ${SECRET}:1:1\n    at b`);
+    expect(reports()[0]!.message).toContain('bugs.test.ts');
     expect(JSON.stringify(records)).not.toContain(SECRET);
   });
 
