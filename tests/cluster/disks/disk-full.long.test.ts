@@ -82,7 +82,7 @@ describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
     expect([1, 3]).toContain(met.code);
     const refused = await set(peers, transport, 'refused');
     expect(refused).toMatchObject({ code: 1, error: { code: 'RAFT_STORAGE_FULL' } });
-    expect(refused.error.message).toBe("the leader's disk is full; free some space and try again");
+    expect(refused.error.message).toBe("the leader's disk is full; free some space or inodes, and try again");
     disk.isFull = false;
     await until(() => servers.every((server) => !server.status().diskFull), 'all servers detect the free space');
     expect((await set(peers, transport, 'after')).code).toBe(0);

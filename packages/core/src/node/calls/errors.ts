@@ -12,5 +12,8 @@ export function notLeaderError({ leaderId, configuration }: Raft, transport: Tra
 }
 
 export function diskFullError(): OverloadedError {
-  return new OverloadedError("the leader's disk is full; free some space and try again", 'RAFT_STORAGE_FULL');
+  return new OverloadedError(
+    "the leader's disk is full; free some space or inodes, and try again",
+    'RAFT_STORAGE_FULL',
+  );
 }
