@@ -151,7 +151,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
   test('a joint configuration left by an earlier leader is reported, and completed by the current one', async () => {
     cluster = testCluster();
     const first = await cluster.elect();
-    for (const id of ['2', '3']) cluster.member(id).storage.hold();
+    whenAppended(first, () => ['2', '3'].forEach((id) => cluster.member(id).storage.hold()));
     void watch(first.node.changeMembership({ remove: ['1'] }));
     await cluster.clock.advance(60);
     expect(cluster.member('3').node.status().membership.outgoing).toEqual(['1', '2', '3']);

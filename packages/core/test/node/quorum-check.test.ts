@@ -88,11 +88,10 @@ test('does not promote a learner that has just gone silent if the majority would
   await expectWrite();
 });
 
-test('does not count a voter that responds but cannot store entries', async () => {
+test('does not count a voter that responds but cannot store entries, even if no write has revealed that', async () => {
   await start();
   const { storage } = cluster.member('3');
   storage.failAppend = () => new StorageError('RAFT_STORAGE_FULL', 'no space left');
-  await expectWrite();
   const early = request({ remove: ['2'] });
   await cluster.clock.advance(5000);
   expect(early.error).toMatchObject({ code: 'RAFT_TIMEOUT', message: expect.stringContaining('node 3 to catch up') });

@@ -21,7 +21,7 @@ export interface QuorumCheckOptions {
  *
  * Only responses to a new heartbeat round count. Earlier ones would hide a voter that has just failed, and the
  * followers of a quiescent group have had no reason to respond. A voter that responds but cannot store entries, as with
- * a full disk, is as useless as a silent one, so it must also have the committed entries.
+ * a full disk, is as useless as a silent one, so it must also have the entry at `index`.
  */
 export class QuorumCheck {
   /** When `step` must next be called, in milliseconds. */

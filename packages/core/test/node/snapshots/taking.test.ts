@@ -81,14 +81,16 @@ test('a snapshot has the membership of its last entry, not a later one that is n
   cluster = testCluster({});
   const leader = await cluster.elect();
   await propose(leader, 'a');
-  for (const { storage } of cluster.members) storage.hold();
+  // The change is appended after an empty entry, which is entry 4.
+  const off = leader.node.on('membership', () => cluster.members.forEach(({ storage }) => storage.hold()));
   const changed = watch(leader.node.changeMembership({ remove: ['3'] }));
   await cluster.clock.settle();
   expect(leader.node.status().membership.outgoing).toEqual(['1', '2', '3']);
   const info = watch(leader.node.snapshot());
   await cluster.clock.settle();
-  expect([info.value, changed.end]).toEqual([{ index: 3, term: 2 }, 'hanging']);
+  expect([info.value, changed.end]).toEqual([{ index: 4, term: 2 }, 'hanging']);
   expect((await saved(leader))?.meta).toMatchObject({ configurationIndex: 1, configuration: { outgoing: [] } });
+  off();
   for (const { storage } of cluster.members) storage.release();
   await cluster.clock.settle();
 });
