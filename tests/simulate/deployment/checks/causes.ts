@@ -10,6 +10,8 @@ export interface Facts {
   readonly wasHealthy: boolean;
   /** No cluster has been healed or replaced so far. */
   readonly hadOneHistory: boolean;
+  /** The call's timeout was so short that even a healthy cluster could miss it. */
+  readonly hadShortTimeout?: boolean;
 }
 
 /** No fault of these runs expires a session or fills a disk, so any other code is false. */
@@ -32,6 +34,9 @@ export function ageOfCauseMs(error: unknown): number {
 /** Returns the truth if the error names a false cause. */
 export function refute(error: unknown, facts: Facts): string | undefined {
   if (error instanceof RaftError && error.code.startsWith('RAFT_HISTORY_') && !facts.hadOneHistory) return undefined;
+  // Calls are refused after others have missed their deadlines behind a queue, which a fault or a short timeout can cause.
+  if (error instanceof RaftError && error.code === 'RAFT_OVERLOADED')
+    return facts.wasHealthy && facts.hadShortTimeout !== true ? 'the load was light' : undefined;
   if (!(error instanceof RaftError && possibleCodes.has(error.code))) return 'no fault explains this error';
   return claims.find(([claim, fact]) => facts[fact] && claim.test(error.message))?.[2];
 }

@@ -87,6 +87,7 @@ export class Progress {
     const truth = refute(error, {
       wasHealthy: startedAt >= this.dueFrom,
       hadOneHistory: clusters.latest.isFirst,
+      hadShortTimeout: timeoutMs < boundMs,
       hadQuorum: startedAt >= Math.max(leadership.electedAt, leadership.disruptedUntil),
       knewLeader: (this.#home ? [this.#home] : running).every((member) => causeAt >= member.knowsLeaderSince),
     });
