@@ -1,3 +1,6 @@
+/** A map with fewer pages is searched quickly, and a process may have thousands of them. */
+export const MIN_PAGES_TO_CACHE: number = 16;
+
 /** A key can be in any of this many adjacent slots. */
 const WAYS = 8;
 /** 6 MiB. This also bounds the time for which growing blocks the event loop. */

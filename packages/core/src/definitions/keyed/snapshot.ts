@@ -3,6 +3,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import { VarintWriter } from '../../node/sessions/varints.js';
 import { joined } from '../../node/snapshots/format/chunks.js';
 import { pacer } from '../../util/pacer.js';
+import { lineOf, recordOf } from './records.js';
 
 // The format "defineObjects snapshot, format 1":
 //
@@ -16,12 +17,14 @@ import { pacer } from '../../util/pacer.js';
 
 export type KeyedApi = 'defineObjects' | 'defineTables';
 
+/** An object's key and value, or any number of finished records. */
+export type Encoded = [key: string, value: Uint8Array | string | undefined] | string;
+
 const magicOf = (api: KeyedApi): string => `\0["\\u0000${api} snapshot, format `;
 const headerOf = (api: KeyedApi): string => `${magicOf(api)}1"\n`;
 const END = ']\n';
 const NEWLINE = 0x0a;
 const CHUNK_BYTES = 256 * 1024;
-const NOT_ASCII = /[\u0080-\uffff]/;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -34,7 +37,7 @@ export const keyedApiOf = (snapshot: Uint8Array): KeyedApi | undefined =>
 /** Starts iterating `objects` synchronously, when the first chunk is requested. Skips those without a value. */
 export async function* writeObjects(
   api: KeyedApi,
-  objects: Iterable<[string, Uint8Array | string | undefined]>,
+  objects: Iterable<Encoded>,
   clock: Clock | undefined,
 ): AsyncGenerator<Uint8Array> {
   const pace = pacer(clock);
@@ -42,18 +45,18 @@ export async function* writeObjects(
   let chunk = new VarintWriter(0);
   // What follows `chunk`. A call of the encoder costs more than the rest of a small object.
   let text = headerOf(api);
-  for (const [key, value] of objects) {
-    if (typeof value === 'string' && value.length < CHUNK_BYTES) {
-      const first = value.charCodeAt(0);
-      text += lineOf(key, utf8LengthOf(value), first) + (first <= 1 ? value.slice(1) : value);
-    } else if (value !== undefined) {
+  for (const object of objects) {
+    if (typeof object === 'string') text += object;
+    else if (typeof object[1] === 'string' && object[1].length < CHUNK_BYTES) text += recordOf(object[0], object[1]);
+    else if (object[1] !== undefined) {
+      const [key, value] = object;
       const bytes = typeof value === 'string' ? encoder.encode(value) : value;
       const first = bytes[0] ?? Number.NaN;
       chunk.bytes(encoder.encode(text + lineOf(key, bytes.length, first))).bytes(bytes.subarray(first <= 1 ? 1 : 0));
       text = '';
     }
     if (chunk.length + text.length >= CHUNK_BYTES) {
-      yield joined([chunk.finish(), encoder.encode(text)]);
+      yield chunk.length === 0 ? encoder.encode(text) : joined([chunk.finish(), encoder.encode(text)]);
       [chunk, text] = [new VarintWriter(chunk.length), ''];
     }
     const pause = pace();
@@ -62,24 +65,12 @@ export async function* writeObjects(
   yield joined([chunk.finish(), encoder.encode(text + END)]);
 }
 
-const lineOf = (key: string, length: number, first: number): string =>
-  `,[${JSON.stringify(key)},${first <= 1 ? `${length - 1},${first}` : length}],\n`;
-
-/** The text must have no unpaired surrogate. JSON escapes those. */
-function utf8LengthOf(text: string): number {
-  let length = text.length;
-  for (let at = text.search(NOT_ASCII); at >= 0 && at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code >= 0x80) length += code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 1 : 2;
-  }
-  return length;
-}
-
+/** `add` also gets the object's whole record, unless that has a prefix. */
 export async function readObjects(
   api: KeyedApi,
   chunks: AsyncIterable<Uint8Array>,
   clock: Clock | undefined,
-  add: (key: string, bytes: Uint8Array) => void,
+  add: (key: string, bytes: Uint8Array, record?: Uint8Array) => void,
 ): Promise<void> {
   const pace = pacer(clock);
   /** The start of the header or of an object, and how many more bytes that needs at least. */
@@ -107,8 +98,10 @@ export async function readObjects(
         if (typeof key !== 'string' || !Number.isSafeInteger(length) || length < 0)
           throw cannotRestore('an object has an invalid key or length');
         if ((missing = start + length - bytes.length) > 0) break;
-        const value = bytes.subarray(start, (at = start + length));
-        add(key, prefix === undefined ? value : joined([Uint8Array.of(prefix), value]));
+        const value = bytes.subarray(start, start + length);
+        if (prefix === undefined) add(key, value, bytes.subarray(at, start + length));
+        else add(key, joined([Uint8Array.of(prefix), value]));
+        at = start + length;
         const pause = pace();
         if (pause !== undefined) await pause;
       }

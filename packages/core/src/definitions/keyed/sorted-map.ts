@@ -1,34 +1,23 @@
-import { RowCache } from './row-cache.js';
+import { MIN_PAGES_TO_CACHE, RowCache } from './row-cache.js';
 import { SortedPages } from './sorted-pages.js';
-
-/** A smaller map is searched quickly, and a process may have thousands of them. */
-const MIN_PAGES_TO_CACHE = 16;
-
-/** Where and when rows were added. They share this object, because another field would add 8 bytes to each row. */
-interface Stamp {
-  /** After a migration, the maps of two versions share rows. */
-  readonly map: symbol;
-  /** The number of scans that had started. */
-  readonly epoch: number;
-}
 
 export interface Row<State> {
   readonly key: string;
   readonly state: State;
-  /** Absent unless `put` has added the row. */
-  readonly stamp?: Stamp;
+  /** The number of scans that had started when `put` added the row. */
+  readonly epoch?: number;
 }
 
 /**
  * Objects in key order.
  *
- * `put` may give a row a new state in place. So `values` and a copy of this map preserve only the keys. To read the states as of
+ * A caller may change a state in place, so `values` and a copy of this map preserve only the keys. To read the states as of
  * one moment, use `scan`, or stop writing to this map, as a migration does.
  */
 export class SortedMap<State> extends SortedPages<Row<State>> {
   /** For each open scan, the function that saves a row before it changes. */
   readonly #scans = new Set<(row: Row<State>) => void>();
-  #stamp: Stamp = { map: Symbol('map'), epoch: 0 };
+  #epoch = 0;
   /** Has only rows that have been read, so a restore or a bulk insert does not pay for it. */
   #cache: RowCache<Row<State>> | undefined;
 
@@ -59,17 +48,7 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
 
   /** Adds or replaces a row, and returns true if it is new. An open scan keeps the old one, and so does another map. */
   put(key: string, state: State): boolean {
-    const row: { state: State; readonly stamp?: Stamp } | undefined = this.#cache?.get(key);
-    if (row?.stamp?.map !== this.#stamp.map || this.#scans.size > 0)
-      return this.add({ key, state, stamp: this.#stamp });
-    // This needs no search, and leaves less garbage.
-    row.state = state;
-    return false;
-  }
-
-  /** Whether `put` has stored the row in this map, and not in one that this map was copied from. */
-  isOwn(key: string): boolean {
-    return this.get(key)?.stamp?.map === this.#stamp.map;
+    return this.add({ key, state, epoch: this.#epoch });
   }
 
   keys(after: string | undefined, limit: number): string[] {
@@ -80,13 +59,12 @@ export class SortedMap<State> extends SortedPages<Row<State>> {
 
   /** Encodes each object as it was at the first `next`. An object that changes before it is reached is encoded early. */
   *scan<Bytes>(encode: (row: Row<State>) => Bytes): Generator<[key: string, bytes: Bytes]> {
-    const { epoch, map } = this.#stamp;
-    this.#stamp = { map, epoch: epoch + 1 };
+    const epoch = this.#epoch++;
     const saved = new Map<Row<State>, Bytes>();
     let reached: string | undefined;
     let failure: { readonly error: unknown } | undefined;
     const save = (row: Row<State>): void => {
-      if ((row.stamp?.epoch ?? 0) > epoch || (reached !== undefined && row.key <= reached) || saved.has(row)) return;
+      if ((row.epoch ?? 0) > epoch || (reached !== undefined && row.key <= reached) || saved.has(row)) return;
       try {
         saved.set(row, encode(row));
       } catch (error) {

@@ -46,33 +46,47 @@ export class SortedPages<Item extends Keyed> {
     return this.#pages.length;
   }
 
+  // A subclass overrides these three if its items contain their keys in another form.
+
+  protected keyOf(item: Item): string {
+    return keyOf(item);
+  }
+
+  protected isBelow(item: Item, key: string): boolean {
+    return keyOf(item) < key;
+  }
+
+  protected hasKey(item: Item, key: string): boolean {
+    return keyOf(item) === key;
+  }
+
   get(key: string): Item | undefined {
-    const { items, at, isFound } = this.#locate(key);
+    const { items, at, isFound } = this.locate(key);
     return isFound ? items[at] : undefined;
   }
 
   /** Counts the items of a range by adding up its pages. */
   count(low: string, high: string): number {
-    const [first, last] = [this.#locate(low), this.#locate(high)];
+    const [first, last] = [this.locate(low), this.locate(high)];
     return this.#pages
       .slice(first.page, last.page)
       .reduce((sum, page) => sum + itemsOf(page).length, last.at - first.at);
   }
 
   /** Replaces an item that has the same key. Returns true if there was none. */
-  add(item: Item): boolean {
-    const { page, at, isFound } = this.#locate(keyOf(item));
+  add(item: Item, key: string = this.keyOf(item)): boolean {
+    const { page, at, isFound } = this.locate(key);
     const grown = this.#writable(page);
     if (isFound || at === grown.length) grown[at] = item;
     else grown.splice(at, 0, item);
     if (grown.length <= MAX_PAGE_ITEMS) return !isFound;
     this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ITEMS / 2), grown.slice(MAX_PAGE_ITEMS / 2));
-    this.#bounds.splice(page, 0, keyOf(grown[MAX_PAGE_ITEMS / 2]!));
+    this.#bounds.splice(page, 0, this.keyOf(grown[MAX_PAGE_ITEMS / 2]!));
     return true;
   }
 
   delete(key: string): boolean {
-    const { page, items, at, isFound } = this.#locate(key);
+    const { page, items, at, isFound } = this.locate(key);
     if (!isFound) return false;
     if (items.length === 1) {
       this.#pages.splice(page, 1);
@@ -81,16 +95,19 @@ export class SortedPages<Item extends Keyed> {
     return true;
   }
 
-  /** The items from `low` up to, but not including, `high`. They must not change meanwhile. */
-  *range(low: string, high: string | undefined, reverse: boolean = false): Generator<Item> {
+  /**
+   * The items from `low` up to, but not including, `high`. They must not change meanwhile. `replace` can exchange each
+   * item for an equivalent one, which copies that share its page also get.
+   */
+  *range(low: string, high: string | undefined, reverse: boolean = false, replace?: (item: Item) => Item): Generator<Item> {
     const step = reverse ? -1 : 1;
-    let { page, items, at } = this.#locate(reverse ? high! : low);
+    let { page, items, at } = this.locate(reverse ? high! : low);
     if (reverse) at--;
     for (;;) {
       for (; at >= 0 && at < items.length; at += step) {
         const item = items[at]!;
-        if (reverse ? keyOf(item) < low : high !== undefined && keyOf(item) >= high) return;
-        yield item;
+        if (reverse ? this.isBelow(item, low) : high !== undefined && !this.isBelow(item, high)) return;
+        yield replace === undefined ? item : ((items as Item[])[at] = replace(item));
       }
       // The pages of a dropped table convert to nothing, so only their bounds keep a range from walking through them all.
       const bound = this.#bounds[reverse ? page - 1 : page];
@@ -102,7 +119,12 @@ export class SortedPages<Item extends Keyed> {
 
   /** The items that exist at this call. */
   values(): Generator<Item> {
-    return new SortedPages(this).range('', undefined);
+    return flattened(this.pages());
+  }
+
+  /** The pages that exist at this call. */
+  protected pages(): Generator<readonly Item[]> {
+    return consumed(new SortedPages(this).#pages);
   }
 
   #writable(at: number): Item[] {
@@ -111,13 +133,27 @@ export class SortedPages<Item extends Keyed> {
   }
 
   /** Finds the position that a key has, or would have. */
-  #locate(key: string): { page: number; items: readonly Item[]; at: number; isFound: boolean } {
+  protected locate(key: string): { page: number; items: readonly Item[]; at: number; isFound: boolean } {
     let page = countBelow(this.#bounds, key);
     if (page < this.#bounds.length && this.#bounds[page] === key) page++;
     const items = itemsOf(this.#pages[page] ?? []);
-    const at = countBelow(items, key);
-    return { page, items, at, isFound: at < items.length && keyOf(items[at]!) === key };
+    let at = 0;
+    for (let high = items.length, middle = high - 1; at < high; middle = (at + high) >>> 1) {
+      if (this.isBelow(items[middle]!, key)) at = middle + 1;
+      else high = middle;
+    }
+    return { page, items, at, isFound: at < items.length && this.hasKey(items[at]!, key) };
   }
+}
+
+/** Frees each page after its use, because a converted page or the old version of a written one may have no other owner. */
+function* consumed<Item>(pages: Page<Item>[]): Generator<readonly Item[]> {
+  pages.reverse();
+  while (pages.length > 0) yield itemsOf(pages.pop()!);
+}
+
+function* flattened<Item>(pages: Iterable<readonly Item[]>): Generator<Item> {
+  for (const page of pages) yield* page;
 }
 
 const shared = <Item>(page: Page<Item>): Page<Item> => (typeof page === 'function' ? page : () => page);
@@ -136,10 +172,10 @@ function lazily<Item, Other>(
 }
 
 /** A binary search. It tries the end first, because a snapshot has its keys in order. */
-export function countBelow(items: readonly Keyed[], key: string): number {
+export function countBelow(items: readonly string[], key: string): number {
   let low = 0;
   for (let high = items.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
-    if (keyOf(items[middle]!) < key) low = middle + 1;
+    if (items[middle]! < key) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,3 +1,4 @@
+import { keyOf } from '../keyed/row-ids.js';
 import { SortedMap } from '../keyed/sorted-map.js';
 import type { Listed } from './indexed-rows.js';
 import type { Range } from './range.js';
@@ -58,8 +59,8 @@ export class Overlay {
       unplaced.delete(draft);
     }
     const found: Listed[] = [];
-    for (const { key, state } of entries.range(low, high, reverse))
-      if (found.push({ position: key, id: state }) > limit) break;
+    for (const { key: position, state: id } of entries.range(low, high, reverse))
+      if (found.push({ position, id, key: keyOf(id) }) > limit) break;
     return found;
   }
 }

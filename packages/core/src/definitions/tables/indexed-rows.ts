@@ -1,10 +1,12 @@
 import type { NodeStatus } from '../../node/api.js';
 import { describeThrown } from '../../util/thrown.js';
 import { LazyRow } from '../keyed/sorted-map.js';
-import type { SortedMap, Row } from '../keyed/sorted-map.js';
+import type { Row } from '../keyed/sorted-map.js';
 import type { KeptIndexes, StoreOwner } from '../model.js';
 import { pacer } from '../../util/pacer.js';
 import { IndexEntries } from './index-entries.js';
+import { viewOf } from './packed-rows.js';
+import type { PackedRows } from './packed-rows.js';
 import { firstPartOf, justAfter, keyIn } from './positions.js';
 import { boundsOf, scopeOf } from './range.js';
 import type { Range } from './range.js';
@@ -12,16 +14,11 @@ import { idOf, keyOf, nameOf, tableOf } from '../keyed/row-ids.js';
 import type { IndexSchema, Schema, TableSchema } from './schema.js';
 import { requireStackSpace } from './stack.js';
 
-/**
- * A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). The rows of
- * all tables share this sorted key space. A stored row is never modified: a command works on a copy, which replaces the
- * row once nothing can fail.
- */
-export type Rows = SortedMap<object | undefined>;
-
 export interface Listed {
   readonly position: string;
   readonly id: string;
+  /** The id without its table. V8 hashes each new slice again, so the steps of a list share this one. */
+  readonly key: string;
   /** Absent for a row that the command has changed. The list has checked that the stack has space to migrate it. */
   readonly row?: Row<object | undefined> | undefined;
 }
@@ -69,7 +66,7 @@ type Inherited = KeptIndexes & { readonly from: IndexedRows };
  */
 export class IndexedRows {
   readonly schema: Schema;
-  readonly rows: Rows;
+  readonly rows: PackedRows;
   readonly #owner: StoreOwner;
   readonly #indexes = new Map<IndexSchema, IndexEntries>();
   /** The paths of the indexes whose function has given two values for a row. */
@@ -81,7 +78,7 @@ export class IndexedRows {
   #isRunning = false;
 
   /** `origin` is where the rows come from: the previous version's tables, a split of objects, or anything else. */
-  constructor(schema: Schema, rows: Rows, owner: StoreOwner, origin?: IndexedRows | 'objects', inherited?: Inherited) {
+  constructor(schema: Schema, rows: PackedRows, owner: StoreOwner, origin?: IndexedRows | 'objects', inherited?: Inherited) {
     this.schema = schema;
     this.rows = rows;
     this.#owner = owner;
@@ -143,7 +140,7 @@ export class IndexedRows {
 
   /** Throws if the row still has to be migrated, and that fails. `usedKeys` is how many keys the call has used so far. */
   get(table: TableSchema, id: string, usedKeys: number): object | undefined {
-    const row = this.rows.get(id);
+    const row = this.rows.use(id);
     if (!needsMigration(row)) return row?.state;
     requireStackSpace();
     if (usedKeys >= Math.max(AHEAD_ROWS, AHEAD_SHARE * this.#sizes.get(table.name)!)) this.#migrateAhead(table, id);
@@ -161,7 +158,7 @@ export class IndexedRows {
     let count = 0;
     try {
       for (const row of this.rows.range(id, boundsOf(table).high)) {
-        void row.state;
+        if (typeof row !== 'string') void row.state;
         if (++count === AHEAD_ROWS || clock.now() > end) return;
       }
     } catch {
@@ -176,11 +173,11 @@ export class IndexedRows {
     const entries = index && this.#indexes.get(index)!;
     // All rows are read at about the same depth, so one check covers them.
     let hasStackSpace = false;
-    for (const entry of (entries ?? this.rows).range(low, high, reverse)) {
+    for (const entry of entries?.range(low, high, reverse) ?? this.rows.useRange(low, high, reverse)) {
       const position = typeof entry === 'string' ? entry : entry.key;
       const key = entries ? keyIn(position) : keyOf(position);
       if (isSkipped(key)) continue;
-      const row = typeof entry === 'string' ? this.rows.get(idOf(table.name, key)) : entry;
+      const row = typeof entry === 'string' ? this.rows.use(idOf(table.name, key)) : entry;
       // The row's own key is the same id, but V8 may store a part of a position with two bytes per character.
       const id = row?.key ?? idOf(table.name, key);
       if (!hasStackSpace && needsMigration(row)) {
@@ -193,7 +190,7 @@ export class IndexedRows {
         outdated.push(position);
         continue;
       }
-      if (found.push({ position, id, row }) > limit) break;
+      if (found.push({ position, id, key, row }) > limit) break;
     }
     for (const position of outdated) entries!.delete(position);
     return found;
@@ -331,7 +328,8 @@ export class IndexedRows {
     return (pace) => {
       const placeholders: string[] = [];
       try {
-        for (const { key: id, state } of this.rows.range(nextId, high)) {
+        for (const slot of this.rows.range(nextId, high)) {
+          const { key: id, state } = viewOf(slot);
           if (state === undefined) placeholders.push(id);
           for (const index of indexes) {
             const position = this.#positionOf(index, id, state);
@@ -373,7 +371,7 @@ export class IndexedRows {
     const { low } = boundsOf(table);
     const ids = unchecked.values();
     const repair = (id: string): void => {
-      const [oldRow, row] = [from.rows.get(id)?.state, this.rows.get(id)?.state];
+      const [oldRow, row] = [from.rows.peek(id)?.state, this.rows.peek(id)?.state];
       for (const [index, old] of pairs) {
         const [before, after] = [from.#positionOf(old, id, oldRow), this.#positionOf(index, id, row)];
         if (before !== undefined && before !== after) this.#indexes.get(index)!.delete(before);

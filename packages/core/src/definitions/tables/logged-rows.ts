@@ -192,7 +192,7 @@ export class LoggedRows implements StoreRowLog {
     if (entry === undefined) return own!.writes.forEach((write) => contents.write(write));
     for (let at = FIRST_WRITE; at < entry.length; at += 2) {
       const id = entry[at] as string;
-      const stored = contents.rows.get(id)?.state;
+      const stored = contents.rows.use(id)?.state;
       contents.put(id, stored, this.#changed(id, stored, entry[at + 1]));
     }
   }

@@ -41,7 +41,7 @@ export class PendingRows implements RowSource {
 
   /** Whether the row comes from a row entry, and not from a snapshot or a migration. */
   isLogged(id: string): boolean {
-    return this.#byId.has(id) || this.#applied.rows.isOwn(id);
+    return this.#byId.has(id) || this.#applied.rows.isWritten(id);
   }
 
   get(table: TableSchema, id: string, usedKeys: number): object | undefined {
@@ -55,7 +55,8 @@ export class PendingRows implements RowSource {
     const applied = found.length;
     for (const { key: position, state: write } of this.#orderOf(table, index).range(low, high, reverse)) {
       const { id, row } = write;
-      if (!isSkipped(keyOf(id)) && found.push({ position, id, row: { key: id, state: row } }) > applied + limit) break;
+      const key = keyOf(id);
+      if (!isSkipped(key) && found.push({ position, id, key, row: { key: id, state: row } }) > applied + limit) break;
     }
     if (found.length === applied) return found;
     return found.toSorted((a, b) => (a.position < b.position === reverse ? 1 : -1)).slice(0, limit + 1);

@@ -1,19 +1,22 @@
-import { CommandRejectedError, InvalidArgumentError } from '../../errors.js';
+import { CommandRejectedError } from '../../errors.js';
 import { REJECTED } from '../../node/receipts/format.js';
 import { deepCopy } from '../../serializer/deep-copy.js';
 import { requireSync } from '../../util/callbacks.js';
 import { checkResult } from '../bugs.js';
 import { runCommand, runQuery } from '../calls.js';
 import type { CallKind } from '../calls.js';
-import { readObjects, writeObjects } from '../keyed/snapshot.js';
-import { SortedMap } from '../keyed/sorted-map.js';
+import { writeObjects } from '../keyed/snapshot.js';
+import type { SortedPages } from '../keyed/sorted-pages.js';
 import type { Model, Store, StoreOwner } from '../model.js';
 import { hashOf } from '../value-digest.js';
 import { IndexedRows } from './indexed-rows.js';
-import type { Build, Rows, Write } from './indexed-rows.js';
+import type { Build, Write } from './indexed-rows.js';
 import { LoggedRows } from './logged-rows.js';
 import type { RunCommand } from './logged-rows.js';
-import { nameOf, tableOf } from '../keyed/row-ids.js';
+import { nameOf } from '../keyed/row-ids.js';
+import { PackedRows } from './packed-rows.js';
+import type { TableRow } from './packed-rows.js';
+import { readRows } from './read-rows.js';
 import { SecondRuns } from './second-run.js';
 import type { Outcome } from './second-run.js';
 import { TOO_MANY_USES, Transaction } from './transaction.js';
@@ -43,7 +46,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     },
   });
   const runs = new Map<string, number>();
-  let contents = new IndexedRows(schema, new SortedMap(), owner);
+  let contents = new IndexedRows(schema, new PackedRows(), owner);
 
   const call = (transaction: Transaction, kind: CallKind, name: string, args: readonly unknown[]): unknown =>
     transaction.run((db) =>
@@ -52,7 +55,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
   const stream = (encode: (row: object) => Uint8Array | string): AsyncIterable<Uint8Array> =>
     writeObjects(
       'defineTables',
-      contents.rows.scan(({ state }) => state && encode(state)),
+      contents.rows.scan(encode),
       hosts.first?.clock,
     );
   const snapshot = (): AsyncIterable<Uint8Array> => stream((row) => schema.rows.encode(row));
@@ -148,18 +151,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     // A command has already encoded or copied each row in one step.
     limitedSnapshot: snapshot,
     async restore(chunks) {
-      const rows: Rows = new SortedMap();
-      await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes) => {
-        if (schema.tableOf(id) === undefined && model.rowEncoding !== undefined)
-          hosts.first?.tableUnknown?.(tableOf(id));
-        else if (schema.tableOf(id) === undefined)
-          throw new InvalidArgumentError(
-            `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks. If this is a rollback, return to the release that added the table, or add the table to this definition, which keeps its rows. To delete the rows, keep the table in this version, and add a version that drops it`,
-          );
-        rows.put(id, format.decode(bytes) as object);
-      });
-      // A copy does not own these rows, so `LoggedRows` does not take them for rows from the log.
-      contents = new IndexedRows(schema, model.rowEncoding ? new SortedMap(rows) : rows, owner);
+      contents = new IndexedRows(schema, await readRows(model, chunks, hosts), owner);
       await contents.build();
     },
     digest: canonical && (() => hashOf(stream(canonical))),
@@ -167,19 +159,20 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     valueDigest: undefined,
     pause: () => undefined,
     get(id) {
-      const item = contents.rows.get(id);
-      return item?.state && item;
+      const state = contents.rows.peek(id)?.state;
+      return state && { key: id, state };
     },
-    items: () => contents.rows,
+    items: () => contents.rows.items(),
     async copy(id) {
-      const row = contents.rows.get(id)?.state;
+      const row = contents.rows.peek(id)?.state;
       return row && schema.rows.copy(row);
     },
     close: () => contents.close(),
     adopt(items, { before, from, kept }) {
       const origin = before.schema ? (from as TableStore).contents() : before.isKeyed ? 'objects' : undefined;
       const inherited = kept && { ...kept, from: (kept.store as TableStore).contents() };
-      contents = new IndexedRows(schema, new SortedMap(items as Rows), owner, origin, inherited);
+      const rows = PackedRows.adopt(items as SortedPages<TableRow>, format.text !== undefined);
+      contents = new IndexedRows(schema, rows, owner, origin, inherited);
       void contents.build();
     },
   };

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '../../errors.js';
 import type { ReadSet } from '../../node/machine/changes.js';
 import { wrongType } from '../../util/check-arguments.js';
+import { createDb } from './db.js';
 import { Overlay } from './drafts.js';
 import type { Draft } from './drafts.js';
 import type { Build, Listed, RowSource, Write } from './indexed-rows.js';
@@ -8,7 +9,7 @@ import { LostChanges } from './lost-changes.js';
 import { encodeCursor, justAfter } from './positions.js';
 import { rangeOf } from './range.js';
 import type { Range } from './range.js';
-import { idOf, keyOf } from '../keyed/row-ids.js';
+import { idOf } from '../keyed/row-ids.js';
 import type { TableSchema } from './schema.js';
 import type { ListOptions, Page } from './types.js';
 
@@ -70,15 +71,12 @@ export class Transaction {
 
   /** Calls the application's function with a `db` that works until it returns. */
   run(call: (db: object) => unknown): unknown {
-    const db: Record<string, object> = {};
-    for (const table of this.#source.schema.tables.values()) {
-      db[table.name] = {
-        get: (key: unknown) => this.#view(this.#draftOf(table, key)),
-        set: (key: unknown, row: unknown) => this.#set(this.#draftToChange(table, key), row),
-        delete: (key: unknown) => this.#delete(this.#draftToChange(table, key)),
-        list: (options: ListOptions) => this.#list(table, options),
-      };
-    }
+    const db = createDb(this.#source.schema.tables, (table) => ({
+      get: (key: unknown) => this.#view(this.#draftOf(table, key)),
+      set: (key: unknown, row: unknown) => this.#set(this.#draftToChange(table, key), row),
+      delete: (key: unknown) => this.#delete(this.#draftToChange(table, key)),
+      list: (options: ListOptions) => this.#list(table, options),
+    }));
     try {
       return call(db);
     } finally {
@@ -193,10 +191,8 @@ export class Transaction {
     if (reverse) this.#options.reads?.ranges.push({ scope, low: end ?? low, high });
     else this.#options.reads?.ranges.push({ scope, low, high: end === undefined ? high : justAfter(end) });
     this.#countUses(Math.min(found.length, limit));
-    const items = found.slice(0, limit).map(({ id, row }) => {
-      const key = keyOf(id);
-      return { key, row: this.#view(this.#findDraft(table, key) ?? this.#addDraft(table, key, id, row)) };
-    });
+    const items = found.slice(0, limit).map(({ id, key, row }) => ({
+      key, row: this.#view(this.#findDraft(table, key) ?? this.#addDraft(table, key, id, row)) }));
     return end === undefined ? { items } : { items, next: encodeCursor(order, found[limit - 1]!.position) };
   }
 

@@ -1,0 +1,65 @@
+import { unmark } from '../../serializer/unmark.js';
+
+// A record is the part of a snapshot (`snapshot.ts`) that holds one object: the line `,[key,length,prefix?],\n`, and then the value.
+// With a built-in codec it is text, so it can be kept as a string, searched by its key, and parsed later.
+
+/** The length of `,["`. */
+const KEY_START = 3;
+/** V8 copies a shorter slice. */
+const MIN_SLICE_LENGTH = 13;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const BACKSLASH = 0x5c;
+const NOT_ASCII = /[\u0080-\uffff]/;
+
+/** `length` counts the value's bytes, and `first` is the first of them. */
+export const lineOf = (key: string, length: number, first: number): string =>
+  `,[${JSON.stringify(key)},${first <= 1 ? `${length - 1},${first}` : length}],\n`;
+
+export function recordOf(key: string, value: string): string {
+  const first = value.charCodeAt(0);
+  return lineOf(key, utf8LengthOf(value), first) + (first <= 1 ? value.slice(1) : value);
+}
+
+/** The text must have no unpaired surrogate. JSON escapes those. */
+function utf8LengthOf(text: string): number {
+  let length = text.length;
+  for (let at = text.search(NOT_ASCII); at >= 0 && at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code >= 0x80) length += code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 1 : 2;
+  }
+  return length;
+}
+
+/** Returns a new string, because a slice would keep the whole record alive. */
+export function keyInRecord(record: string): string {
+  let end = KEY_START;
+  for (let code; (code = record.charCodeAt(end)) !== QUOTE; end++)
+    if (code === BACKSLASH) return JSON.parse(record.slice(KEY_START - 1, record.lastIndexOf('"', record.indexOf('\n')) + 1)) as string;
+  const key = record.slice(KEY_START, end);
+  return key.length < MIN_SLICE_LENGTH ? key : [key[0], key.slice(1)].join('');
+}
+
+/** Negative if the record's key sorts before `key`, and 0 if they are equal. A search calls this at each step, so it does not allocate. */
+export function compareRecord(record: string, key: string): number {
+  for (let at = 0; at < key.length; at++) {
+    const code = record.charCodeAt(KEY_START + at);
+    if (code === QUOTE) return -1;
+    if (code === BACKSLASH) return compareKeys(keyInRecord(record), key);
+    if (code !== key.charCodeAt(at)) return code - key.charCodeAt(at);
+  }
+  return record.charCodeAt(KEY_START + key.length) === QUOTE ? 0 : 1;
+}
+
+const compareKeys = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1);
+
+/** Whether the value is more than plain JSON. The line then ends in `9,1],\n`, and not in `",9],\n` or `,99],\n`. */
+export function hasPrefix(record: string, start: number = record.indexOf('\n') + 1): boolean {
+  return record.charCodeAt(start - 5) === COMMA && record.charCodeAt(start - 6) !== QUOTE;
+}
+
+export function valueInRecord(record: string): unknown {
+  const start = record.indexOf('\n') + 1;
+  const text = record.slice(start);
+  return hasPrefix(record, start) ? unmark(String.fromCharCode(Number(record[start - 4])) + text) : JSON.parse(text);
+}

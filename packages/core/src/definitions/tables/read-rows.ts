@@ -1,0 +1,35 @@
+import { InvalidArgumentError } from '../../errors.js';
+import type { MachineHosts } from '../../node/machine/hosts.js';
+import { tableOf } from '../keyed/row-ids.js';
+import { readObjects } from '../keyed/snapshot.js';
+import type { Model } from '../model.js';
+import { PackedRows } from './packed-rows.js';
+import { isWorthPacking, MAX_RECORD_LENGTH } from './packing.js';
+
+/** Neighboring rows are usually alike, so only one in this many is parsed to decide whether they stay packed. */
+const SAMPLE_INTERVAL = 64;
+
+const decoder = new TextDecoder();
+
+/** Reads the rows of a snapshot. */
+export async function readRows(
+  { format, rowEncoding, schema }: Model,
+  chunks: AsyncIterable<Uint8Array>,
+  hosts: MachineHosts,
+): Promise<PackedRows> {
+  const rows = new PackedRows();
+  let [candidates, packs] = [0, false];
+  await readObjects('defineTables', chunks, hosts.first?.clock, (id, bytes, record) => {
+    if (schema!.tableOf(id) === undefined && rowEncoding !== undefined) hosts.first?.tableUnknown?.(tableOf(id));
+    else if (schema!.tableOf(id) === undefined)
+      throw new InvalidArgumentError(
+        `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks. If this is a rollback, return to the release that added the table, or add the table to this definition, which keeps its rows. To delete the rows, keep the table in this version, and add a version that drops it`,
+      );
+    const isCandidate = format.text !== undefined && record !== undefined && record.length <= MAX_RECORD_LENGTH;
+    // The first sample also reveals a snapshot of another codec.
+    if (isCandidate && candidates++ % SAMPLE_INTERVAL === 0)
+      packs = isWorthPacking(decoder.decode(record), id, format.decode(bytes) as object);
+    rows.load(id, isCandidate && packs ? decoder.decode(record) : (format.decode(bytes) as object));
+  });
+  return rows;
+}
