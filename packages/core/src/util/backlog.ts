@@ -164,8 +164,9 @@ export class Backlog {
     const waitedMs = now - startedAt;
     const isLate = waitedMs >= calleeTimeoutMs(timeoutMs);
     const hasGivenUp = waitedMs > PERIOD_MS && timeoutMs < Infinity && Object(signal?.reason).name === 'TimeoutError';
-    const isQueued = this.#speed.commandMs(now) > 0 || (wasRefused === true && this.#pending >= HEAVY_COMMANDS);
-    if (!(isLate || hasGivenUp) || !isQueued) return;
+    const isQueued = this.#speed.hasQueue(now) || (wasRefused === true && this.#pending >= HEAVY_COMMANDS);
+    // An overload of calls with short timeouts must not spread to the others just because an outage follows.
+    if (!(isLate || hasGivenUp) || !(isQueued || this.#episodeFor(timeoutMs) !== undefined)) return;
     const episode = this.#episodeAt(now) ?? this.#begin(timeoutMs, now);
     episode.timeoutMs = Math.max(episode.timeoutMs, timeoutMs);
     if (!isLate) episode.timeoutShare = waitedMs / timeoutMs;

@@ -12,6 +12,7 @@ class Period {
   latencyMs = 0;
   /** The time per command, or 0 if the period showed no queue. */
   commandMs = 0;
+  showsQueue = false;
 
   constructor(startedAt: number, done: number) {
     this.startedAt = startedAt;
@@ -33,6 +34,7 @@ export class CommandSpeed {
   #period = new Period(0, 0);
   #previous = this.#period;
   #commandMs = 0;
+  #hasQueue = false;
   #lowestLatencyMs: number = Number.POSITIVE_INFINITY;
 
   /** The number of commands that may still have to run. */
@@ -44,6 +46,12 @@ export class CommandSpeed {
   commandMs(now: number): number {
     this.#endPeriod(now);
     return this.#commandMs;
+  }
+
+  /** Whether the last two periods have both shown a queue. Unlike `commandMs`, this does not depend on `isOverloaded`. */
+  hasQueue(now: number): boolean {
+    this.#endPeriod(now);
+    return this.#hasQueue;
   }
 
   /** Returns the position of the first command, from 1. */
@@ -62,6 +70,7 @@ export class CommandSpeed {
     this.#done = this.#started;
     this.#previous = this.#period = new Period(now, this.#done);
     this.#commandMs = 0;
+    this.#hasQueue = false;
     this.#lowestLatencyMs = Number.POSITIVE_INFINITY;
   }
 
@@ -83,7 +92,9 @@ export class CommandSpeed {
     // A latency that has always been high comes from a slow link or disk, which refusing cannot fix.
     const isGrowing = period.latencyMs > Math.max(PERIOD_MS, this.#previous.latencyMs + elapsedMs / 20);
     const hasGrown = period.latencyMs > PERIOD_MS + 2 * this.#lowestLatencyMs;
-    if (isGrowing || hasGrown || this.isOverloaded)
+    period.showsQueue = isGrowing || hasGrown;
+    this.#hasQueue = period.showsQueue && this.#previous.showsQueue;
+    if (period.showsQueue || this.isOverloaded)
       period.commandMs = elapsedMs / Math.max(1, this.#done - period.done);
     this.#commandMs = Math.min(period.commandMs, this.#previous.commandMs);
     this.#previous = period;

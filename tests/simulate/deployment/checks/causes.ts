@@ -15,7 +15,9 @@ export interface Facts {
 }
 
 /** No fault of these runs expires a session or fills a disk, so any other code is false. */
-const possibleCodes: ReadonlySet<string> = new Set(['RAFT_TIMEOUT', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_LEASE_LOST']);
+const possibleCodes: ReadonlySet<string> = new Set(['RAFT_TIMEOUT', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_LEASE_LOST', 'RAFT_OVERLOADED']);
+
+const overloaded = [/overloaded/, 'wasHealthy', 'the load was light'] as const;
 
 /** A timeout has one code for all causes, and names the cause in its message. Each claim has the fact that refutes it. */
 const claims: readonly (readonly [claim: RegExp, refutedBy: keyof Facts, truth: string])[] = [
@@ -23,7 +25,7 @@ const claims: readonly (readonly [claim: RegExp, refutedBy: keyof Facts, truth: 
   [/leader changed/, 'wasHealthy', 'the leader stayed the same'],
   [/lost leadership/, 'wasHealthy', 'the leader stayed the same'],
   [/no leader is known/, 'knewLeader', 'the leader was known'],
-  [/overloaded/, 'wasHealthy', 'the load was light'],
+  overloaded,
 ];
 
 /** A cause from before the call states its age, and must have been true at that time. */
@@ -34,9 +36,8 @@ export function ageOfCauseMs(error: unknown): number {
 /** Returns the truth if the error names a false cause. */
 export function refute(error: unknown, facts: Facts): string | undefined {
   if (error instanceof RaftError && error.code.startsWith('RAFT_HISTORY_') && !facts.hadOneHistory) return undefined;
-  // Calls are refused after others have missed their deadlines behind a queue, which a fault or a short timeout can cause.
-  if (error instanceof RaftError && error.code === 'RAFT_OVERLOADED')
-    return facts.wasHealthy && facts.hadShortTimeout !== true ? 'the load was light' : undefined;
   if (!(error instanceof RaftError && possibleCodes.has(error.code))) return 'no fault explains this error';
-  return claims.find(([claim, fact]) => facts[fact] && claim.test(error.message))?.[2];
+  // Once a call has missed its deadline behind others, calls with a similar timeout may be refused, even under a light load.
+  const checked = facts.hadShortTimeout === true ? claims.filter((claim) => claim !== overloaded) : claims;
+  return checked.find(([claim, fact]) => facts[fact] && claim.test(error.message))?.[2];
 }
