@@ -156,6 +156,7 @@ export function createVersionedMachine(chain: Chain): object {
   offerTraits(machine, {
     ...definitionTraits(latest.definition, names.commands),
     initial: chain[0]!.schema === undefined ? state.initial : undefined,
+    hasTables: () => state.model.schema !== undefined,
     limitedDigest: hasDigest(latest)
       ? undefined
       : (limit) => ({

@@ -27,6 +27,8 @@ export interface MachineTraits {
   readonly initial?: InitialValues | undefined;
   /** Snapshots never delay commands for long, whatever their size. */
   readonly isIncremental?: boolean | undefined;
+  /** Whether the active version has tables, which are incremental. An earlier version of the same definition may not be. */
+  readonly hasTables?: (() => boolean) | undefined;
   readonly attachment?: Attachment | undefined;
   /** Present if equal states have equal digests, which makes `autoCheck` the default. */
   readonly limitedDigest?: LimitedSource | undefined;

@@ -64,6 +64,8 @@ export interface SnapshotFacts {
   readonly isStopping: boolean;
   /** See `Receipts.holdsSnapshots`. */
   readonly awaitsReceipt?: boolean | undefined;
+  /** See `MachineTraits`. */
+  readonly hasTables?: boolean | undefined;
 }
 
 /** A snapshot that is due, the time at which to ask again, or undefined if only new facts can make one due. */
@@ -167,9 +169,9 @@ function atStop(facts: SnapshotFacts): Decision {
 }
 
 /** Whether a snapshot would at least halve the time of a restart, and is cheap. */
-function shortensRestart({ newEntries, options, stateBytes, stored }: SnapshotFacts, factor: number): boolean {
+function shortensRestart({ hasTables, newEntries, options, stateBytes, stored }: SnapshotFacts, factor: number): boolean {
   if (!options.allowsEarly || newEntries < factor * Math.max(EARLY.minEntries, stateBytes / EARLY.bytesPerEntry))
     return false;
-  if (options.isIncremental) return true;
+  if (options.isIncremental || hasTables === true) return true;
   return stored?.pauseMs === undefined ? stateBytes <= EARLY.maxUntimedBytes : stored.pauseMs <= EARLY.maxPauseMs;
 }

@@ -167,6 +167,7 @@ export class SnapshotSchedule {
       isSending: this.#host.isSending(),
       isStopping: this.#isStopping,
       awaitsReceipt: this.#host.machine.receipts?.holdsSnapshots,
+      hasTables: this.#host.machine.traits.hasTables?.(),
     };
   }
 
