@@ -94,8 +94,7 @@ export class CommandSpeed {
     const hasGrown = period.latencyMs > PERIOD_MS + 2 * this.#lowestLatencyMs;
     period.showsQueue = isGrowing || hasGrown;
     this.#hasQueue = period.showsQueue && this.#previous.showsQueue;
-    if (period.showsQueue || this.isOverloaded)
-      period.commandMs = elapsedMs / Math.max(1, this.#done - period.done);
+    if (period.showsQueue || this.isOverloaded) period.commandMs = elapsedMs / Math.max(1, this.#done - period.done);
     this.#commandMs = Math.min(period.commandMs, this.#previous.commandMs);
     this.#previous = period;
     this.#period = new Period(this.#doneAt, this.#done);

@@ -15,7 +15,12 @@ export interface Facts {
 }
 
 /** No fault of these runs expires a session or fills a disk, so any other code is false. */
-const possibleCodes: ReadonlySet<string> = new Set(['RAFT_TIMEOUT', 'RAFT_UNKNOWN_OUTCOME', 'RAFT_LEASE_LOST', 'RAFT_OVERLOADED']);
+const possibleCodes: ReadonlySet<string> = new Set([
+  'RAFT_TIMEOUT',
+  'RAFT_UNKNOWN_OUTCOME',
+  'RAFT_LEASE_LOST',
+  'RAFT_OVERLOADED',
+]);
 
 const overloaded = [/overloaded/, 'wasHealthy', 'the load was light'] as const;
 

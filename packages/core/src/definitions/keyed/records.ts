@@ -35,14 +35,29 @@ function utf8LengthOf(text: string): number {
 export function keyInRecord(record: string): string {
   let end = KEY_START;
   for (let code; (code = record.charCodeAt(end)) !== QUOTE; end++)
-    if (code === BACKSLASH) return JSON.parse(record.slice(KEY_START - 1, record.lastIndexOf('"', record.indexOf('\n')) + 1)) as string;
+    if (code === BACKSLASH)
+      return JSON.parse(record.slice(KEY_START - 1, record.lastIndexOf('"', record.indexOf('\n')) + 1)) as string;
   const key = record.slice(KEY_START, end);
   return key.length < MIN_SLICE_LENGTH ? key : [key[0], key.slice(1)].join('');
 }
 
-/** Negative if the record's key sorts before `key`, and 0 if they are equal. A search calls this at each step, so it does not allocate. */
-export function compareRecord(record: string, key: string): number {
-  for (let at = 0; at < key.length; at++) {
+/** The length of the common prefix of two keys, up to the first character that JSON may escape. All keys between them have it too. */
+export function commonLength(low: string, high: string): number {
+  const end = Math.min(low.length, high.length);
+  for (let at = 0; at < end; at++) {
+    const code = low.charCodeAt(at);
+    if (code !== high.charCodeAt(at) || code < 0x20 || code === QUOTE || code === BACKSLASH || code >= 0xd800)
+      return at;
+  }
+  return end;
+}
+
+/**
+ * Negative if the record's key sorts before `key`, and 0 if they are equal. A search calls this at each step, so it does not allocate,
+ * and it skips the `commonLength` of the search's bounds.
+ */
+export function compareRecord(record: string, key: string, skipped: number = 0): number {
+  for (let at = skipped; at < key.length; at++) {
     const code = record.charCodeAt(KEY_START + at);
     if (code === QUOTE) return -1;
     if (code === BACKSLASH) return compareKeys(keyInRecord(record), key);
@@ -51,7 +66,7 @@ export function compareRecord(record: string, key: string): number {
   return record.charCodeAt(KEY_START + key.length) === QUOTE ? 0 : 1;
 }
 
-const compareKeys = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1);
+export const compareKeys = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1);
 
 /** Whether the value is more than plain JSON. The line then ends in `9,1],\n`, and not in `",9],\n` or `,99],\n`. */
 export function hasPrefix(record: string, start: number = record.indexOf('\n') + 1): boolean {

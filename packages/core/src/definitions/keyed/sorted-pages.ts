@@ -56,8 +56,13 @@ export class SortedPages<Item extends Keyed> {
     return keyOf(item) < key;
   }
 
-  protected hasKey(item: Item, key: string): boolean {
-    return keyOf(item) === key;
+  /**
+   * Returns the key's position in a page, or `~position` if the key is missing. `low` and `high` are the page's bounds, or empty at
+   * the ends.
+   */
+  protected search(items: readonly Item[], key: string, _low: string, _high: string): number {
+    const at = countBelow(items, key);
+    return at < items.length && keyOf(items[at]!) === key ? at : ~at;
   }
 
   get(key: string): Item | undefined {
@@ -99,7 +104,12 @@ export class SortedPages<Item extends Keyed> {
    * The items from `low` up to, but not including, `high`. They must not change meanwhile. `replace` can exchange each
    * item for an equivalent one, which copies that share its page also get.
    */
-  *range(low: string, high: string | undefined, reverse: boolean = false, replace?: (item: Item) => Item): Generator<Item> {
+  *range(
+    low: string,
+    high: string | undefined,
+    reverse: boolean = false,
+    replace?: (item: Item) => Item,
+  ): Generator<Item> {
     const step = reverse ? -1 : 1;
     let { page, items, at } = this.locate(reverse ? high! : low);
     if (reverse) at--;
@@ -137,12 +147,9 @@ export class SortedPages<Item extends Keyed> {
     let page = countBelow(this.#bounds, key);
     if (page < this.#bounds.length && this.#bounds[page] === key) page++;
     const items = itemsOf(this.#pages[page] ?? []);
-    let at = 0;
-    for (let high = items.length, middle = high - 1; at < high; middle = (at + high) >>> 1) {
-      if (this.isBelow(items[middle]!, key)) at = middle + 1;
-      else high = middle;
-    }
-    return { page, items, at, isFound: at < items.length && this.hasKey(items[at]!, key) };
+    const bounds = this.#bounds;
+    const at = this.search(items, key, page > 0 ? bounds[page - 1]! : '', page < bounds.length ? bounds[page]! : '');
+    return { page, items, at: at < 0 ? ~at : at, isFound: at >= 0 };
   }
 }
 
@@ -172,10 +179,10 @@ function lazily<Item, Other>(
 }
 
 /** A binary search. It tries the end first, because a snapshot has its keys in order. */
-export function countBelow(items: readonly string[], key: string): number {
+export function countBelow(items: readonly Keyed[], key: string): number {
   let low = 0;
   for (let high = items.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
-    if (items[middle]! < key) low = middle + 1;
+    if (keyOf(items[middle]!) < key) low = middle + 1;
     else high = middle;
   }
   return low;

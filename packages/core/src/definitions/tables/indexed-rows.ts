@@ -78,7 +78,13 @@ export class IndexedRows {
   #isRunning = false;
 
   /** `origin` is where the rows come from: the previous version's tables, a split of objects, or anything else. */
-  constructor(schema: Schema, rows: PackedRows, owner: StoreOwner, origin?: IndexedRows | 'objects', inherited?: Inherited) {
+  constructor(
+    schema: Schema,
+    rows: PackedRows,
+    owner: StoreOwner,
+    origin?: IndexedRows | 'objects',
+    inherited?: Inherited,
+  ) {
     this.schema = schema;
     this.rows = rows;
     this.#owner = owner;

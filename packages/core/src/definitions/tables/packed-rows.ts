@@ -1,6 +1,14 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
-import { compareRecord, hasPrefix, keyInRecord, recordOf, valueInRecord } from '../keyed/records.js';
+import {
+  commonLength,
+  compareKeys,
+  compareRecord,
+  hasPrefix,
+  keyInRecord,
+  recordOf,
+  valueInRecord,
+} from '../keyed/records.js';
 import { MIN_PAGES_TO_CACHE, RowCache } from '../keyed/row-cache.js';
 import { nameOf } from '../keyed/row-ids.js';
 import type { Encoded } from '../keyed/snapshot.js';
@@ -55,8 +63,21 @@ export class PackedRows extends SortedPages<Slot> {
     return typeof slot === 'string' ? compareRecord(slot, key) < 0 : slot.key < key;
   }
 
-  protected override hasKey(slot: Slot, key: string): boolean {
-    return typeof slot === 'string' ? compareRecord(slot, key) === 0 : slot.key === key;
+  protected override search(slots: readonly Slot[], key: string, low: string, high: string): number {
+    let skipped: number | undefined;
+    let at = 0;
+    // This tries the end first, because a snapshot has its keys in order.
+    for (let end = slots.length, middle = end - 1; at < end; middle = (at + end) >>> 1) {
+      const slot = slots[middle]!;
+      const order =
+        typeof slot === 'string'
+          ? compareRecord(slot, key, (skipped ??= commonLength(low, high)))
+          : compareKeys(slot.key, key);
+      if (order === 0) return middle;
+      if (order < 0) at = middle + 1;
+      else end = middle;
+    }
+    return ~at;
   }
 
   /** Returns a row for a call, and keeps it unpacked for later ones. */

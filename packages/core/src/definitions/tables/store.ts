@@ -53,11 +53,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
       requireSync(model[kind][name]!.call(kind === 'commands' ? context : undefined, db, ...args), name),
     );
   const stream = (encode: (row: object) => Uint8Array | string): AsyncIterable<Uint8Array> =>
-    writeObjects(
-      'defineTables',
-      contents.rows.scan(encode),
-      hosts.first?.clock,
-    );
+    writeObjects('defineTables', contents.rows.scan(encode), hosts.first?.clock);
   const snapshot = (): AsyncIterable<Uint8Array> => stream((row) => schema.rows.encode(row));
 
   /** Runs a command without storing its writes. */

@@ -192,7 +192,9 @@ export class Transaction {
     else this.#options.reads?.ranges.push({ scope, low, high: end === undefined ? high : justAfter(end) });
     this.#countUses(Math.min(found.length, limit));
     const items = found.slice(0, limit).map(({ id, key, row }) => ({
-      key, row: this.#view(this.#findDraft(table, key) ?? this.#addDraft(table, key, id, row)) }));
+      key,
+      row: this.#view(this.#findDraft(table, key) ?? this.#addDraft(table, key, id, row)),
+    }));
     return end === undefined ? { items } : { items, next: encodeCursor(order, found[limit - 1]!.position) };
   }
 

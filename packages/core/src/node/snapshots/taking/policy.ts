@@ -169,7 +169,10 @@ function atStop(facts: SnapshotFacts): Decision {
 }
 
 /** Whether a snapshot would at least halve the time of a restart, and is cheap. */
-function shortensRestart({ hasTables, newEntries, options, stateBytes, stored }: SnapshotFacts, factor: number): boolean {
+function shortensRestart(
+  { hasTables, newEntries, options, stateBytes, stored }: SnapshotFacts,
+  factor: number,
+): boolean {
   if (!options.allowsEarly || newEntries < factor * Math.max(EARLY.minEntries, stateBytes / EARLY.bytesPerEntry))
     return false;
   if (options.isIncremental || hasTables === true) return true;
