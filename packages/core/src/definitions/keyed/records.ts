@@ -68,13 +68,10 @@ export function compareRecord(record: string, key: string, skipped: number = 0):
 
 export const compareKeys = (a: string, b: string): number => (a < b ? -1 : a === b ? 0 : 1);
 
-/** Whether the value is more than plain JSON. The line then ends in `9,1],\n`, and not in `",9],\n` or `,99],\n`. */
-export function hasPrefix(record: string, start: number = record.indexOf('\n') + 1): boolean {
-  return record.charCodeAt(start - 5) === COMMA && record.charCodeAt(start - 6) !== QUOTE;
-}
-
 export function valueInRecord(record: string): unknown {
   const start = record.indexOf('\n') + 1;
   const text = record.slice(start);
-  return hasPrefix(record, start) ? unmark(String.fromCharCode(Number(record[start - 4])) + text) : JSON.parse(text);
+  // With a prefix, the line ends in `9,1],\n`. Without one, it ends in `",9],\n` or `,99],\n`.
+  const hasPrefix = record.charCodeAt(start - 5) === COMMA && record.charCodeAt(start - 6) !== QUOTE;
+  return hasPrefix ? unmark(String.fromCharCode(Number(record[start - 4])) + text) : JSON.parse(text);
 }

@@ -65,12 +65,12 @@ export async function* writeObjects(
   yield joined([chunk.finish(), encoder.encode(text + END)]);
 }
 
-/** `add` also gets the object's whole record, unless that has a prefix. */
+/** `add` also gets the object's whole record. */
 export async function readObjects(
   api: KeyedApi,
   chunks: AsyncIterable<Uint8Array>,
   clock: Clock | undefined,
-  add: (key: string, bytes: Uint8Array, record?: Uint8Array) => void,
+  add: (key: string, bytes: Uint8Array, record: Uint8Array) => void,
 ): Promise<void> {
   const pace = pacer(clock);
   /** The start of the header or of an object, and how many more bytes that needs at least. */
@@ -99,9 +99,8 @@ export async function readObjects(
           throw cannotRestore('an object has an invalid key or length');
         if ((missing = start + length - bytes.length) > 0) break;
         const value = bytes.subarray(start, start + length);
-        if (prefix === undefined) add(key, value, bytes.subarray(at, start + length));
-        else add(key, joined([Uint8Array.of(prefix), value]));
-        at = start + length;
+        const record = bytes.subarray(at, (at = start + length));
+        add(key, prefix === undefined ? value : joined([Uint8Array.of(prefix), value]), record);
         const pause = pace();
         if (pause !== undefined) await pause;
       }

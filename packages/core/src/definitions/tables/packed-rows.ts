@@ -1,14 +1,6 @@
 import { InvalidArgumentError } from '../../errors.js';
 import { describeThrown } from '../../util/thrown.js';
-import {
-  commonLength,
-  compareKeys,
-  compareRecord,
-  hasPrefix,
-  keyInRecord,
-  recordOf,
-  valueInRecord,
-} from '../keyed/records.js';
+import { commonLength, compareKeys, compareRecord, keyInRecord, recordOf, valueInRecord } from '../keyed/records.js';
 import { MIN_PAGES_TO_CACHE, RowCache } from '../keyed/row-cache.js';
 import { nameOf } from '../keyed/row-ids.js';
 import type { Encoded } from '../keyed/snapshot.js';
@@ -44,14 +36,10 @@ export class PackedRows extends SortedPages<Slot> {
   /** Has only rows that are also in the pages, because `put` changes them in place. A restore or a bulk insert adds none. */
   #cache: RowCache<TableRow> | undefined;
 
-  /** Takes the previous version's `items`. Plain JSON is the same in both built-in codecs, so such a record can stay packed. */
-  static adopt(items: SortedPages<TableRow>, isText: boolean): PackedRows {
-    const slotOf = (item: TableRow): Slot => {
-      if (!(item instanceof RecordView)) return item;
-      const { key, record } = item;
-      if (!isText || hasPrefix(record)) return { key, state: item.state };
-      return record[0] === WRITTEN ? withFirst(',', record) : record;
-    };
+  /** Takes the previous version's `items`. A version can only add `structuredCodec()`, which encodes the old rows in the same way. */
+  static adopt(items: SortedPages<TableRow>): PackedRows {
+    const unwritten = (record: string): string => (record[0] === WRITTEN ? withFirst(',', record) : record);
+    const slotOf = (item: TableRow): Slot => (item instanceof RecordView ? unwritten(item.record) : item);
     return new PackedRows(items.converted((page) => page.map(slotOf)));
   }
 

@@ -167,7 +167,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
     adopt(items, { before, from, kept }) {
       const origin = before.schema ? (from as TableStore).contents() : before.isKeyed ? 'objects' : undefined;
       const inherited = kept && { ...kept, from: (kept.store as TableStore).contents() };
-      const rows = PackedRows.adopt(items as SortedPages<TableRow>, format.text !== undefined);
+      const rows = PackedRows.adopt(items as SortedPages<TableRow>);
       contents = new IndexedRows(schema, rows, owner, origin, inherited);
       void contents.build();
     },

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { defineObjects, table } from '../../src/index.js';
+import { startRows } from './rows/support.js';
+import { script, scripted } from './support.js';
+
+const text = 'x'.repeat(1000);
+
+async function countEarlySnapshots(release: () => object, fill: unknown, write: unknown): Promise<number> {
+  const t = await startRows(release, ['1']);
+  await t.run(t.node('1').propose(fill as never));
+  await t.restart('1', release);
+  await t.run(t.node('1').proposeMany(Array.from({ length: 12_000 }, () => write as never)));
+  await t.clock.advance(30_000);
+  return t.logged('snapshot').filter(({ message }) => message.includes('early')).length;
+}
+
+test.each(['commands', 'rows'])('restored tables above 1 MiB take early snapshots with %s', async (replicate) => {
+  const fill = script((db) => void Array.from({ length: 2000 }, (_, n) => db.a.set(`${n}`, { text, n })));
+  const write = script((db) => void db.a.get('1').n++);
+  expect(await countEarlySnapshots(scripted({ replicate, tables: { a: table() } }), fill, write)).toBe(1);
+});
+
+test('a large object, whose snapshot could block, takes none while the version with tables is held', async () => {
+  const previous = defineObjects({
+    version: 1,
+    initial: { text: '' },
+    commands: { fill: (state) => void (state.text = text.repeat(2000)), write() {} },
+    queries: {},
+  });
+  const split = (a: object) => ({ a });
+  const held = scripted({ version: 2, previous, automatic: false, split, tables: { a: table() } });
+  const t = await startRows(previous, ['1']);
+  await t.run(t.node('1').propose(['fill', 'key']));
+  await t.restart('1', held);
+  await t.run(t.node('1').proposeMany(Array.from({ length: 12_000 }, () => ['write', 'key'])));
+  await t.clock.advance(30_000);
+  expect(t.logged('snapshot').filter(({ message }) => message.includes('early'))).toEqual([]);
+});

@@ -1,0 +1,206 @@
+import { deserialize, serialize } from 'node:v8';
+import { describe, expect, test } from 'vitest';
+import { seed } from '../../../../tests/support/seed.js';
+import { recordOf } from '../../src/definitions/keyed/records.js';
+import type { Encoded } from '../../src/definitions/keyed/snapshot.js';
+import { PackedRows } from '../../src/definitions/tables/packed-rows.js';
+import { seededRandom, structuredCodec, table } from '../../src/index.js';
+import type { StateMachine } from '../../src/index.js';
+import { traitsOf } from '../../src/internal.js';
+import { script, scripted } from './support.js';
+import type { Db, Row } from './support.js';
+
+// A smaller map has no cache.
+const keys = Array.from({ length: 6000 }, (_, n) => `table/${n}`);
+
+const textOf = (scan: Iterable<Encoded>): string =>
+  Array.from(scan, (each) => (typeof each === 'string' ? each : recordOf(each[0], each[1] as string))).join('');
+const snapshotOf = (rows: PackedRows): string => textOf(rows.scan(JSON.stringify));
+const recordsOf = (model: Map<string, object>): string =>
+  textOf([...model.keys()].toSorted().map((key) => [key, JSON.stringify(model.get(key))]));
+
+/** Takes a snapshot, and returns how many rows it had to encode. */
+function countEncoded(rows: PackedRows): number {
+  let count = 0;
+  textOf(rows.scan((row) => (count++, JSON.stringify(row))));
+  return count;
+}
+
+function filled(row: object = { n: 0 }): PackedRows {
+  const rows = new PackedRows();
+  for (const key of keys) rows.put(key, row);
+  return rows;
+}
+
+test(`reads and scans match a model, with keys that JSON escapes (seed ${seed})`, () => {
+  const parts = ['', 'a', '"', '\\', '\0', '\u0002', '\n', ' ', '!', '",1],\n', '\ud83d', '😀', 'é', '\uffff'];
+  const random = seededRandom(seed);
+  const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)]!;
+  // Long runs of similar keys give the pages common prefixes.
+  const someKey = () => `t/${pick(parts)}${pick(['', 'common'])}${Math.floor(random() * 40)}${pick(parts)}`;
+  const [rows, model] = [new PackedRows(), new Map<string, object>()];
+  let open: { scan: Iterator<Encoded>; seen: Encoded[]; expected: string } | undefined;
+  let scans = 0;
+  for (let n = 0; n < 40_000; n++) {
+    const [key, action] = [someKey(), random()];
+    const row = { n, text: n % 50 === 0 ? 'x'.repeat(600) : pick(parts) };
+    if (action < 0.05) expect(rows.delete(key)).toBe(model.delete(key));
+    else if (action < 0.4) expect(rows.put(key, row)).toBe(model.size < model.set(key, row).size);
+    else if (action < 0.5) expect(rows.peek(key)?.state).toEqual(model.get(key));
+    else if (action < 0.998) expect(rows.use(key)?.state).toEqual(model.get(key));
+    else {
+      const [high, reverse] = [`${key.slice(0, -1)}9`, random() < 0.5];
+      const expected = [...model].filter(([id]) => id >= key && id < high).toSorted(([a], [b]) => (a < b ? -1 : 1));
+      const found = Array.from(rows.useRange(key, high, reverse), (each) => [each.key, each.state]);
+      expect(reverse ? found.toReversed() : found).toEqual(expected);
+    }
+    if (n % 4000 === 0) open ??= { scan: rows.scan(JSON.stringify), seen: [], expected: recordsOf(model) };
+    for (let step = 0; step < 3 && open !== undefined; step++) {
+      const next = open.scan.next();
+      if (next.done !== true) open.seen.push(next.value);
+      else [open, scans] = [void expect(textOf(open.seen) === open.expected).toBe(true), scans + 1];
+    }
+  }
+  expect([scans > 5, model.size > 5000, snapshotOf(rows) === recordsOf(model)]).toEqual([true, true, true]);
+});
+
+test('a snapshot encodes only the rows that calls have used since the last one', () => {
+  const rows = filled();
+  expect([countEncoded(rows), countEncoded(rows)]).toEqual([keys.length, 0]);
+  rows.put('table/1', { n: 1 });
+  rows.use('table/2');
+  expect([...rows.useRange('table/5998', 'table/6', false)]).toHaveLength(2);
+  // Alarms, rehearsals and index builds visit every row.
+  for (const { key, state } of rows.items().values()) expect(rows.peek(key)!.state).toEqual(state);
+  expect([countEncoded(rows), countEncoded(rows)]).toEqual([4, 0]);
+});
+
+test.each<[string, object]>([
+  ['a long text', { text: 'x'.repeat(600) }],
+  ['many objects', { items: Array.from({ length: 8 }, () => ({})) }],
+  ['long names and small values', Object.fromEntries(keys.slice(0, 8).map((key) => [`isNotifiedAbout${key}`, true]))],
+])('a row with %s stays unpacked', (_, row) => {
+  const rows = filled(row);
+  expect([countEncoded(rows), countEncoded(rows)]).toEqual([keys.length, keys.length]);
+});
+
+test('a write after a snapshot does not go to the row that was packed', () => {
+  const rows = filled();
+  for (const key of keys) rows.use(key);
+  snapshotOf(rows);
+  for (const key of keys) rows.put(key, { n: 1 });
+  expect(snapshotOf(rows)).not.toContain('"n":0');
+});
+
+test('a write does not affect an open scan', () => {
+  const rows = filled();
+  const scan = rows.scan(JSON.stringify);
+  scan.next();
+  for (const key of keys) rows.put(key, { ...rows.use(key)!.state, n: 1 });
+  expect(textOf(scan)).not.toContain('"n":1');
+  expect(snapshotOf(rows)).not.toContain('"n":0');
+});
+
+describe.each([false, true])('if the rows are packed: %s', (isPacked) => {
+  test('the next version neither changes them nor takes them for its own writes', () => {
+    const old = filled();
+    if (isPacked) snapshotOf(old);
+    const rows = PackedRows.adopt(old.items());
+    expect([old.isWritten(keys[0]!), rows.isWritten(keys[0]!)]).toEqual([true, false]);
+    for (const key of keys) rows.put(key, { ...rows.use(key)!.state, n: 1 });
+    expect(snapshotOf(old)).not.toContain('"n":1');
+  });
+
+  test('a row remembers whether it was written or restored', () => {
+    const rows = filled();
+    rows.load('table/restored', { n: 0 });
+    const origins = () => [rows.isWritten(keys[0]!), rows.isWritten('table/restored')];
+    if (isPacked) snapshotOf(rows);
+    expect(origins()).toEqual([true, false]);
+    for (const key of [keys[0]!, 'table/restored']) rows.use(key);
+    expect(origins()).toEqual([true, false]);
+    rows.put('table/restored', { n: 1 });
+    expect(origins()).toEqual([true, true]);
+  });
+});
+
+describe('a definition', () => {
+  type Machine = Required<StateMachine<unknown, unknown, unknown, Row>>;
+  const tables = { a: table<Row>() };
+  function open(definition: object): Machine {
+    const machine = scripted({ tables, ...definition })() as Machine;
+    const clock = { now: () => 0 } as never;
+    traitsOf(machine).hosts!.add({ clock, maxBlockMs: 100, fieldsMissing() {}, paused() {} } as never);
+    return machine;
+  }
+  const apply = (machine: Machine, code: (db: Db) => unknown) =>
+    machine.apply([{ index: 1, term: 1, command: script(code) }]);
+  const restore = (machine: Machine, bytes: Uint8Array) =>
+    machine.restore(
+      (async function* () {
+        yield bytes;
+      })(),
+      1,
+    );
+  async function bytesOf(machine: Machine): Promise<Buffer> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of machine.snapshot()) chunks.push(chunk);
+    return Buffer.concat(chunks);
+  }
+  function started(definition: object, rows: object[]): Machine {
+    const machine = open(definition);
+    traitsOf(machine).versions!.switchTo(1, 'initial');
+    void apply(machine, (db) => rows.forEach((row, n) => db.a.set(`${n}`, row)));
+    return machine;
+  }
+  const plain = [{ text: 'ü€😀\ud800"\n\u0002' }, { zero: -0 }, { mark: '\0' }, JSON.parse('{"__proto__":{"x":1}}')];
+  const structured = [...plain, { at: new Date(5) }, { big: 5n }];
+  const custom = { encode: serialize, decode: deserialize };
+  const listOf = (machine: Machine) =>
+    machine.query(script((db) => db.a.list({ limit: 100 }).items.map(({ row }) => row)));
+
+  test.each([
+    ['JSON', undefined, plain],
+    ['the structured codec', structuredCodec(), structured],
+  ])('with %s has the same rows and snapshot, whether they are packed, restored or used', async (_, codec, rows) => {
+    const [machine, restored] = [started({ codec }, rows), open({ codec })];
+    const first = await bytesOf(machine);
+    await restore(restored, first);
+    for (const each of [machine, restored]) {
+      expect(await bytesOf(each)).toEqual(first);
+      expect(listOf(each)).toEqual(rows);
+      expect(await bytesOf(each)).toEqual(first);
+    }
+  });
+
+  test('that adds the structured codec encodes packed rows as it does the others', async () => {
+    const codec = structuredCodec();
+    const snapshots: Buffer[] = [];
+    for (const isPacked of [false, true]) {
+      const machine = started({ version: 2, previous: scripted({ tables }), codec }, [...plain, Object.create(null)]);
+      if (isPacked) await bytesOf(machine);
+      traitsOf(machine).versions!.switchTo(2, 'migrate');
+      snapshots.push(await bytesOf(machine));
+    }
+    expect(snapshots[1]).toEqual(snapshots[0]);
+  });
+
+  test('refuses the snapshot of another codec', async () => {
+    const bytes = await bytesOf(started({ codec: custom }, [{ n: 1 }]));
+    await expect(restore(open({}), bytes)).rejects.toThrow('JSON');
+  });
+
+  test('fails instead of rejecting a command if a record cannot be parsed, even if the command catches the error', async () => {
+    const text = String(await bytesOf(started({}, [{ n: 1 }, { n: 2 }])));
+    const machine = open({});
+    await restore(machine, Buffer.from(text.replace('{"n":2}', '{"n":?}')));
+    const careless = (db: Db) => {
+      try {
+        return db.a.get('1');
+      } catch {
+        return undefined;
+      }
+    };
+    expect(() => apply(machine, careless)).toThrow('cannot decode a["1"] of the snapshot');
+  });
+});
