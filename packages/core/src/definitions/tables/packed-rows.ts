@@ -134,36 +134,41 @@ export class PackedRows extends SortedPages<Slot> {
   *scan(encode: (state: object) => Uint8Array | string): Generator<Encoded> {
     this.#scans++;
     try {
-      for (const page of this.pages()) yield* this.#scanPage(page, encode);
+      for (const page of this.pages()) {
+        const pack = this.#createPacker();
+        let records = '';
+        for (const slot of page) {
+          if (typeof slot === 'string') {
+            records += slot;
+            continue;
+          }
+          if (records !== '') yield records.replaceAll(WRITTEN, ',');
+          records = '';
+          const value = slot.state && encode(slot.state);
+          yield typeof value === 'string' && value.length < MAX_RECORD_LENGTH ? pack(slot, value) : [slot.key, value];
+        }
+        yield records.replaceAll(WRITTEN, ',');
+      }
     } finally {
       this.#scans--;
     }
   }
 
-  *#scanPage(page: readonly Slot[], encode: (state: object) => Uint8Array | string): Generator<Encoded> {
-    let records = '';
+  /** Returns a function for the rows of one page, in order. It returns a row's record, and packs the row if that is worthwhile. */
+  #createPacker(): (row: TableRow, value: string) => string {
     // Writes since the start of the scan have gone to a copy of the page, which is the one to pack. If that has been split or copied
     // again since, some rows stay unpacked until the next scan.
     let current: Slot[] | undefined;
     let from = 0;
-    for (const slot of page) {
-      if (typeof slot === 'string') {
-        records += slot;
-        continue;
-      }
-      if (records !== '') yield records.replaceAll(WRITTEN, ',');
-      records = '';
-      const { key, state } = slot;
-      const value = state && encode(state);
-      const record = typeof value === 'string' && value.length < MAX_RECORD_LENGTH ? recordOf(key, value) : undefined;
-      if (record !== undefined && isWorthPacking(record, key, state!)) {
-        const at = (current ??= this.locate(key).items as Slot[]).indexOf(slot, from);
-        this.#cache?.delete(key);
-        if (at >= 0) current[(from = at)] = withFirst(slot.origin === this.#written ? WRITTEN : ',', record);
-      }
-      yield record ?? [key, value];
-    }
-    yield records.replaceAll(WRITTEN, ',');
+    return (row, value) => {
+      const { key, origin, state } = row;
+      const record = recordOf(key, value);
+      if (!isWorthPacking(record, key, state!)) return record;
+      const at = (current ??= this.locate(key).items as Slot[]).indexOf(row, from);
+      this.#cache?.delete(key);
+      if (at >= 0) current[(from = at)] = withFirst(origin === this.#written ? WRITTEN : ',', record);
+      return record;
+    };
   }
 }
 

@@ -20,15 +20,18 @@ const TWO_BYTES = /[^\0-\xff]/;
 /** A record repeats the property names, which objects share. So a row with long names and small values is smaller unpacked. */
 export function isWorthPacking(record: string, key: string, row: object): boolean {
   if (record.length > MAX_RECORD_LENGTH) return false;
-  const objects = [row];
-  let [bytes, values] = [ROW_BYTES + key.length, VALUES_PER_OBJECT];
-  for (const object of objects) {
-    bytes += Array.isArray(object) ? ARRAY_BYTES : OBJECT_BYTES;
-    for (const value of Array.isArray(object) ? (object as unknown[]) : Object.values(object)) {
-      bytes += SLOT_BYTES + (typeof value === 'string' ? STRING_BYTES + value.length : 0);
-      if ((values += isObject(value) ? VALUES_PER_OBJECT : 1) > MAX_VALUES) return false;
-      if (isObject(value)) objects.push(value);
-    }
-  }
-  return 2 * record.length <= bytes || (record.length <= bytes && !TWO_BYTES.test(record));
+  const size = { bytes: ROW_BYTES + key.length, values: 0 };
+  addSize(row, size);
+  if (size.values > MAX_VALUES) return false;
+  return 2 * record.length <= size.bytes || (record.length <= size.bytes && !TWO_BYTES.test(record));
+}
+
+/** Stops beyond `MAX_VALUES`, which also ends a cycle. */
+function addSize(value: unknown, size: { bytes: number; values: number }): void {
+  size.bytes += SLOT_BYTES + (typeof value === 'string' ? STRING_BYTES + value.length : 0);
+  size.values += isObject(value) ? VALUES_PER_OBJECT : 1;
+  if (!isObject(value) || size.values > MAX_VALUES) return;
+  size.bytes += Array.isArray(value) ? ARRAY_BYTES : OBJECT_BYTES;
+  if (Array.isArray(value)) for (const element of value) addSize(element, size);
+  else for (const name in value) addSize(value[name as never], size);
 }
