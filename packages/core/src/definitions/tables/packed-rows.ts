@@ -142,10 +142,16 @@ export class PackedRows extends SortedPages<Slot> {
             records += slot;
             continue;
           }
-          if (records !== '') yield records.replaceAll(WRITTEN, ',');
-          records = '';
           const value = slot.state && encode(slot.state);
-          yield typeof value === 'string' && value.length < MAX_RECORD_LENGTH ? pack(slot, value) : [slot.key, value];
+          if (typeof value === 'string' && value.length < MAX_RECORD_LENGTH) {
+            records += pack(slot, value);
+            // The caller may pause here, because reading the state may have run a slow migration.
+            yield '';
+          } else {
+            if (records !== '') yield records.replaceAll(WRITTEN, ',');
+            records = '';
+            yield [slot.key, value];
+          }
         }
         yield records.replaceAll(WRITTEN, ',');
       }
@@ -164,10 +170,11 @@ export class PackedRows extends SortedPages<Slot> {
       const { key, origin, state } = row;
       const record = recordOf(key, value);
       if (!isWorthPacking(record, key, state!)) return record;
+      const packed = withFirst(origin === this.#written ? WRITTEN : ',', record);
       const at = (current ??= this.locate(key).items as Slot[]).indexOf(row, from);
       this.#cache?.delete(key);
-      if (at >= 0) current[(from = at)] = withFirst(origin === this.#written ? WRITTEN : ',', record);
-      return record;
+      if (at >= 0) current[(from = at)] = packed;
+      return packed;
     };
   }
 }
