@@ -130,7 +130,7 @@ describe('a definition', () => {
   function open(definition: object): Machine {
     const machine = scripted({ tables, ...definition })() as Machine;
     const clock = { now: () => 0 } as never;
-    traitsOf(machine).hosts!.add({ clock, maxBlockMs: 100, fieldsMissing() {}, paused() {} } as never);
+    traitsOf(machine).hosts!.add({ clock, maxBlockMs: 100, fieldsMissing() {}, paused() {} });
     return machine;
   }
   const apply = (machine: Machine, code: (db: Db) => unknown) =>

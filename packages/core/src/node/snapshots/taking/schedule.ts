@@ -29,7 +29,7 @@ export interface ScheduleHost {
   readonly id: NodeId;
   readonly clock: Clock;
   readonly raft: Pick<Raft, 'configuration' | 'leaderId'>;
-  readonly machine: Pick<LeasedMachine, 'stateIndex' | 'sync'> & Partial<Pick<LeasedMachine, 'receipts'>>;
+  readonly machine: Pick<LeasedMachine, 'stateIndex' | 'sync'> & Partial<Pick<LeasedMachine, 'receipts' | 'traits'>>;
   isSending(): boolean;
 }
 
@@ -167,7 +167,7 @@ export class SnapshotSchedule {
       isSending: this.#host.isSending(),
       isStopping: this.#isStopping,
       awaitsReceipt: this.#host.machine.receipts?.holdsSnapshots,
-      hasTables: this.#host.machine.traits.hasTables?.(),
+      hasTables: this.#host.machine.traits?.hasTables?.(),
     };
   }
 
