@@ -5,19 +5,19 @@ import { script, scripted } from './support.js';
 
 const text = 'x'.repeat(1000);
 
-async function countEarlySnapshots(release: () => object, fill: unknown, write: unknown): Promise<number> {
+async function countEarlySnapshots(release: () => object): Promise<number> {
+  const fill = script((db) => void Array.from({ length: 2000 }, (_, n) => db.a.set(`${n}`, { text, n })));
+  const write = script((db) => void db.a.get('1').n++);
   const t = await startRows(release, ['1']);
-  await t.run(t.node('1').propose(fill as never));
+  await t.run(t.node('1').propose(fill));
   await t.restart('1', release);
-  await t.run(t.node('1').proposeMany(Array.from({ length: 12_000 }, () => write as never)));
+  await t.run(t.node('1').proposeMany(Array.from({ length: 12_000 }, () => write)));
   await t.clock.advance(30_000);
   return t.logged('snapshot').filter(({ message }) => message.includes('early')).length;
 }
 
 test.each(['commands', 'rows'])('restored tables above 1 MiB take early snapshots with %s', async (replicate) => {
-  const fill = script((db) => void Array.from({ length: 2000 }, (_, n) => db.a.set(`${n}`, { text, n })));
-  const write = script((db) => void db.a.get('1').n++);
-  expect(await countEarlySnapshots(scripted({ replicate, tables: { a: table() } }), fill, write)).toBe(1);
+  expect(await countEarlySnapshots(scripted({ replicate, tables: { a: table() } }))).toBe(1);
 });
 
 test('a large object, whose snapshot could block, takes none while the version with tables is held', async () => {
@@ -35,4 +35,13 @@ test('a large object, whose snapshot could block, takes none while the version w
   await t.run(t.node('1').proposeMany(Array.from({ length: 12_000 }, () => ['write', 'key'])));
   await t.clock.advance(30_000);
   expect(t.logged('snapshot').filter(({ message }) => message.includes('early'))).toEqual([]);
+});
+
+test('tables take none behind a wrapper that replaces the snapshot, which could block', async () => {
+  const release = scripted({ tables: { a: table() } });
+  function wrapped(): object {
+    const machine = release() as { snapshot(): unknown };
+    return { ...machine, snapshot: () => machine.snapshot() };
+  }
+  expect(await countEarlySnapshots(wrapped)).toBe(0);
 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
 import { recordOf } from '../../src/definitions/keyed/records.js';
 import type { Encoded } from '../../src/definitions/keyed/snapshot.js';
+import { SortedPages } from '../../src/definitions/keyed/sorted-pages.js';
 import { PackedRows } from '../../src/definitions/tables/packed-rows.js';
 import { seededRandom, structuredCodec, table } from '../../src/index.js';
 import type { StateMachine } from '../../src/index.js';
@@ -77,6 +78,7 @@ test('a snapshot encodes only the rows that calls have used since the last one',
 
 test.each<[string, object]>([
   ['a long text', { text: 'x'.repeat(600) }],
+  ['a text that other rows may share', { text: 'x'.repeat(400) }],
   ['many objects', { items: Array.from({ length: 8 }, () => ({})) }],
   ['long names and small values', Object.fromEntries(keys.slice(0, 8).map((key) => [`isNotifiedAbout${key}`, true]))],
 ])('a row with %s stays unpacked', (_, row) => {
@@ -99,6 +101,17 @@ test('a write does not affect an open scan', () => {
   for (const key of keys) rows.put(key, { ...rows.use(key)!.state, n: 1 });
   expect(textOf(scan)).not.toContain('"n":1');
   expect(snapshotOf(rows)).not.toContain('"n":0');
+});
+
+test('the next version finds packed rows that come through another copy of this package', async () => {
+  const path = '../../src/definitions/keyed/sorted-pages.ts?copy';
+  const { SortedPages: OtherPages } = await import(path);
+  const old = filled();
+  snapshotOf(old);
+  const items = new OtherPages(old.items());
+  expect(items).not.toBeInstanceOf(SortedPages);
+  const rows = PackedRows.adopt(items);
+  expect(keys.filter((key) => rows.use(key) === undefined)).toEqual([]);
 });
 
 describe.each([false, true])('if the rows are packed: %s', (isPacked) => {

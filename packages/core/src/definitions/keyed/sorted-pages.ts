@@ -30,7 +30,7 @@ export class SortedPages<Item extends Keyed> {
     const all = [...items.values()];
     for (let at = 0; at < all.length; at += MAX_PAGE_ITEMS) {
       this.#pages.push(all.slice(at, at + MAX_PAGE_ITEMS));
-      if (at > 0) this.#bounds.push(keyOf(all[at]!));
+      if (at > 0) this.#bounds.push(this.keyOf(all[at]!));
     }
   }
 

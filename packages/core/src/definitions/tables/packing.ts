@@ -15,6 +15,10 @@ const OBJECT_BYTES = 24;
 const ARRAY_BYTES = 48;
 const ROW_BYTES = 48;
 
+/** Rows often share a longer string, such as a template, of which each record would have a copy. */
+const MAX_OWN_STRING = 48;
+
+/** One such character doubles the size of the whole record. */
 const TWO_BYTES = /[^\0-\xff]/;
 
 /** A record repeats the property names, which objects share. So a row with long names and small values is smaller unpacked. */
@@ -28,7 +32,7 @@ export function isWorthPacking(record: string, key: string, row: object): boolea
 
 /** Stops beyond `MAX_VALUES`, which also ends a cycle. */
 function addSize(value: unknown, size: { bytes: number; values: number }): void {
-  size.bytes += SLOT_BYTES + (typeof value === 'string' ? STRING_BYTES + value.length : 0);
+  size.bytes += SLOT_BYTES + (typeof value === 'string' ? STRING_BYTES + Math.min(value.length, MAX_OWN_STRING) : 0);
   size.values += isObject(value) ? VALUES_PER_OBJECT : 1;
   if (!isObject(value) || size.values > MAX_VALUES) return;
   size.bytes += Array.isArray(value) ? ARRAY_BYTES : OBJECT_BYTES;

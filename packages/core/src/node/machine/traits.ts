@@ -112,6 +112,7 @@ export function offerTraits(
       }),
       // A trait that describes a method ends where that method is replaced.
       ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
+      ...(!keeps('snapshot') && { hasTables: undefined }),
       ...(!keeps('apply') && { hasCheapCalls: false }),
       ...(!keeps('query') && { scopeOf: undefined, reportsReads: false }),
     };
