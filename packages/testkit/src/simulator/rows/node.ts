@@ -242,7 +242,10 @@ export class RowsRun implements VersionedRun {
     }
   }
 
-  /** The command may depose each member once. A member that has run it then waits for the next leader's run. */
+  /**
+   * The command may depose each member once. A member that has run it then waits for the next leader's run. Without Pre-Vote, one that
+   * has not run it deposes each leader without winning, so only the deadline applies.
+   */
   async #commitSlowCommand(): Promise<void> {
     const scene = this.#scene;
     const { max } = scene.profile.node.electionTimeoutMs;
@@ -253,7 +256,7 @@ export class RowsRun implements VersionedRun {
     while (!slowRuns().some((run) => this.#isCommitted(run))) {
       const { length } = slowRuns();
       must(
-        length <= scene.members.length && scene.now < deadline,
+        (length <= scene.members.length || !scene.profile.node.preVote) && scene.now < deadline,
         () => `a slow command does not commit in ${length} runs`,
       );
       if (scene.leader !== undefined) scene.writeThrough(scene.leader, this.#rng);
