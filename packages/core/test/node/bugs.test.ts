@@ -9,7 +9,7 @@ let records: { message: string; fields: Record<string, unknown> | undefined }[];
 afterEach(() => t.cluster.end());
 
 const SECRET = 'hunter2';
-const FORGED = `x\n    at ${SECRET} (/${SECRET}.js:1:1)`;
+const FORGED_FRAME = `    at ${SECRET} (/${SECRET}.js:1:1)`;
 
 const creditsOf = (tenant: unknown): unknown => (tenant as { credits: number }).credits;
 const propertyOf = (holder: unknown, key: string): unknown => (holder as Record<string, unknown>)[key];
@@ -111,7 +111,7 @@ describe.each([
     expect([countOf('1'), reports()]).toMatchObject([3, [{ fields: { query: 'charge', frames } }]]);
   });
 
-  test.each([SECRET, FORGED])('the input %j does not reach the log', async (input) => {
+  test.each([SECRET, `x\n${FORGED_FRAME}`, FORGED_FRAME])('the input %j does not reach the log', async (input) => {
     await start(release);
     for (const name of Object.keys(bugs)) await callBoth(name, input);
     await expect(t.propose('1', input, 'key')).rejects.toThrow('unknown function');
