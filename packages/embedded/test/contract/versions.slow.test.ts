@@ -418,6 +418,8 @@ describe.concurrent('a versioned stateMachine', () => {
     await vi.waitFor(async () => {
       if ((await cluster.statusOf(0)).role !== 'leader') await leader.kv.transferLeadership('0');
     });
+    // The leader's own old worker counts until the next scan of its roster, and would hide the follower's.
+    await vi.waitFor(async () => expect((await cluster.statusOf(0)).stateMachineVersion!.waitingFor).toEqual(['1']));
     for (const [at, { app }] of [leader, next].entries()) {
       await app.read(['count', 'a'], patient);
       await expect(app.propose(['now', 'a'], patient)).rejects.toThrow('its oldest worker');
