@@ -3,17 +3,16 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
+import { defineUsers, userOf } from './users.mjs';
 
 /** @type {{ checkout: string, machine: keyof typeof workloads, records: number, discover: string[], listen: string, directory: string }} */
 const { checkout, machine, records, ...options } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
-const { defineObjects, defineStateMachine, defineTables, table } = await importFrom('@raft/core', checkout);
+const core = await importFrom('@raft/core', checkout);
 /** @type {typeof import('@raft/embedded')} */
 const { joinCluster } = await importFrom('@raft/embedded', checkout);
 
 const patient = { timeoutMs: 120_000 };
-/** @param {number} id */
-const userOf = (id) => ({ id, name: `name ${id}`, tags: ['a', 'b'], balance: 3 * id });
 
 /** @typedef {(from: number, to: number) => Promise<unknown>} AddRecords */
 
@@ -21,7 +20,7 @@ const workloads = {
   async defineStateMachine() {
     /** @type {Record<string, object>} */
     const users = {};
-    const stateMachine = defineStateMachine({
+    const stateMachine = core.defineStateMachine({
       initial: { visits: 0, users },
       commands: {
         add(state, /** @type {number} */ from, /** @type {number} */ to) {
@@ -37,7 +36,7 @@ const workloads = {
     return { node, ready, add, write: () => app.propose(['visit'], patient) };
   },
   async defineObjects() {
-    const stateMachine = defineObjects({
+    const stateMachine = core.defineObjects({
       initial: userOf(0),
       commands: {
         add: (user, /** @type {number} */ id) => void Object.assign(user, userOf(id)),
@@ -55,19 +54,7 @@ const workloads = {
     return { node, ready, add, write };
   },
   async defineTables() {
-    /** @type {import('@raft/core').Table<ReturnType<typeof userOf>>} */
-    const users = table();
-    const stateMachine = defineTables({
-      version: 1,
-      tables: { users: users.index('byName', ({ name }) => [name]).index('byBalance', ({ balance }) => [balance]) },
-      commands: {
-        add(db, /** @type {number} */ from, /** @type {number} */ to) {
-          for (let id = from; id < to; id++) db.users.set(`user-${id}`, userOf(id));
-        },
-        visit: (db, /** @type {number} */ id) => ++(db.users.get(`user-${id}`) ?? userOf(id)).balance,
-      },
-      queries: {},
-    });
+    const stateMachine = defineUsers(core);
     const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
     /** @type {AddRecords} */
     const add = (from, to) => app.propose(['add', from, to], patient);

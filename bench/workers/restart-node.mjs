@@ -1,11 +1,12 @@
 // The node of the restart benchmark.
 import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
+import { defineUsers } from './users.mjs';
 
 /** @type {{ checkout: string, records: number, directory: string }} */
 const { checkout, records, directory } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
-const { defineTables, startNode, table } = await importFrom('@raft/core', checkout);
+const core = await importFrom('@raft/core', checkout);
 /** @type {typeof import('@raft/storage-file')} */
 const { fileStorage } = await importFrom('@raft/storage-file', checkout);
 /** @type {typeof import('@raft/transport-memory')} */
@@ -13,26 +14,11 @@ const { memoryNetwork } = await importFrom('@raft/transport-memory', checkout);
 
 const patient = { timeoutMs: 600_000 };
 const BATCH = 500;
-/** @param {number} id */
-const userOf = (id) => ({ id, name: `name ${id}`, tags: ['a', 'b'], balance: 3 * id });
 
-/** @type {import('@raft/core').Table<ReturnType<typeof userOf>>} */
-const users = table();
-const stateMachine = defineTables({
-  version: 1,
-  tables: { users: users.index('byName', ({ name }) => [name]).index('byBalance', ({ balance }) => [balance]) },
-  commands: {
-    add(db, /** @type {number} */ from, /** @type {number} */ to) {
-      for (let id = from; id < to; id++) db.users.set(`user-${id}`, userOf(id));
-    },
-    visit: (db, /** @type {number} */ id) => ++(db.users.get(`user-${id}`) ?? userOf(id)).balance,
-  },
-  queries: { first: (db) => db.users.list({ index: 'byName', limit: 1 }).items.length },
-});
-const node = await startNode({
+const node = await core.startNode({
   id: '1',
   bootstrap: { 1: 'alone' },
-  stateMachine,
+  stateMachine: defineUsers(core),
   storage: fileStorage({ directory }),
   transport: memoryNetwork().transport,
   // The benchmark decides how long the log gets.
