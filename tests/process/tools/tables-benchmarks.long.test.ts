@@ -20,3 +20,12 @@ test('a rolling deploy adds a field without an election or a failed write', opti
   const [summary] = await runBenchmark('versions', ['--scenarios', 'add-field', '--rows', '5000', '--rate', '60']);
   expect(summary).toMatchObject({ rows: 5000, elections: 0, 'failed writes': 0 });
 });
+
+test('the restart benchmark replays commands only after a crash, and most at the threshold', options, async () => {
+  const results = await runBenchmark<{ 'replayed entries': number }>('restart', ['--records', '5000']);
+  const [snapshot, early, firstStop, threshold, lastStop] = results.map((row) => row['replayed entries']);
+  // Each start appends the new leader's empty entry.
+  expect([snapshot, firstStop, lastStop]).toEqual([1, 1, 1]);
+  expect(early).toBeGreaterThan(400);
+  expect(threshold).toBeGreaterThan(7 * early!);
+});
