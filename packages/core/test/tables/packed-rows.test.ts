@@ -94,6 +94,13 @@ test('a write after a snapshot does not go to the row that was packed', () => {
   expect(snapshotOf(rows)).not.toContain('"n":0');
 });
 
+test('a scan lets its caller pause after each row that it encodes, because a migration can make that slow', () => {
+  let encoded = 0;
+  const scan = filled().scan((row) => (encoded++, JSON.stringify(row)));
+  const counts = new Set(Array.from(scan, () => encoded));
+  expect(counts.size).toBe(keys.length);
+});
+
 test('a write does not affect an open scan', () => {
   const rows = filled();
   const scan = rows.scan(JSON.stringify);
