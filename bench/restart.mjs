@@ -8,9 +8,9 @@ import { kill, startWorker } from './harness/processes.mjs';
 export const description = `Measures how long one node with large tables takes to stop and to restart, until its first list.
 The table has two indexes, the node has file storage, and it logs commands that each update a random row.
 
-The node is killed after as many commands as each kind of snapshot allows since the previous one: none, those of an early
-snapshot, and those of the default threshold. The last is the worst case, which needs a load that outruns the early snapshots.
-The node then stops cleanly, which takes a snapshot unless that exceeds its time limit.`;
+The node is killed right after a snapshot, just before an early snapshot is due, and just before the default threshold.
+The last crash is the worst case, which needs a load that outruns the early snapshots.
+After each replay, the node also stops cleanly, which takes a snapshot unless that exceeds its time limit.`;
 
 export const flags = {
   against: againstWithoutControlFlag,

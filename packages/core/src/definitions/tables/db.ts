@@ -14,7 +14,7 @@ export function createDb(tables: Tables, open: (table: TableSchema) => object): 
   return db;
 }
 
-/** Opens a table when a call first reads it. Any other operation opens all tables, so a call cannot tell `db` from a plain object. */
+/** Opens a table when a call first reads it. Any other operation opens all tables, so that spreading or listing `db` finds them. */
 class LazyTables implements ProxyHandler<Db> {
   readonly #tables: Tables;
   readonly #open: (table: TableSchema) => object;

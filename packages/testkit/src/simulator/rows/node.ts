@@ -243,8 +243,8 @@ export class RowsRun implements VersionedRun {
   }
 
   /**
-   * The command may depose each member once. A member that has run it then waits for the next leader's run. Without Pre-Vote, one that
-   * has not run it deposes each leader without winning, so only the deadline applies.
+   * The command may depose each member once. A member that has run it then waits for the next leader's run. Without Pre-Vote, a member
+   * that has not run the command can depose every leader without winning, so only the deadline applies.
    */
   async #commitSlowCommand(): Promise<void> {
     const scene = this.#scene;
