@@ -6,7 +6,7 @@ import type { Leader, RaftState } from '../state.js';
 // Each node checks that its own election timeout is at least two heartbeat intervals, but the leader's interval must fit
 // its followers' timeouts. If a follower states a timeout that fails this check, the leader overrides its interval.
 //
-// What a follower states is its promise (`lease.ts`), which is only a lower bound: it is capped, and does not grow when
+// What a follower states is its promise (`promise.ts`), which is only a lower bound: it is capped, and does not grow when
 // the timeout is raised at runtime. A follower that states as much as the leader would may therefore have the leader's
 // settings. The leader takes such a promise for the timeout only after a follower has timed out between two heartbeats.
 
