@@ -1,24 +1,45 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
 
-const maxLines = 20;
-const minCpuMs = 1000;
+const minCostMs = 1000;
+const reports = new URL('../../reports/', import.meta.url);
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Prints the most expensive tests, as measured by cpu-time.ts, so that a slow run can be made cheaper test by test. */
+interface Cost {
+  readonly name: string;
+  readonly ms: number;
+}
+
+function printHighest(costs: readonly Cost[], count: number, heading: (total: string) => string): void {
+  const highest = costs.filter(({ ms }) => ms >= minCostMs).toSorted((a, b) => b.ms - a.ms);
+  if (highest.length === 0) return;
+  console.log(`\n${heading(seconds(costs.reduce((sum, { ms }) => sum + ms, 0)))}`);
+  for (const { name, ms } of highest.slice(0, count)) console.log(`${seconds(ms).padStart(9)}  ${name}`);
+}
+
+function durationOf(module: TestModule): Cost {
+  const { setupDuration, collectDuration, duration } = module.diagnostic();
+  return { name: module.relativeModuleId, ms: setupDuration + collectDuration + duration };
+}
+
+/** The CPU time comes from cpu-time.ts. */
+const cpuTimesOf = (module: TestModule): Cost[] =>
+  [module, ...module.children.allTests()].map((part) => ({
+    name: `${module.relativeModuleId} > ${part.type === 'test' ? part.fullName : '(imports, setup and teardown)'}`,
+    ms: part.meta().cpuMs ?? 0,
+  }));
+
+/**
+ * Prints where the time of a run went, and writes each file's duration to `reports/durations.json`, in the format of
+ * `tests/durations.json`.
+ */
 export default class CostReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const costs = modules
-      .flatMap((module) =>
-        [module, ...module.children.allTests()].map((part) => ({
-          name: `${module.relativeModuleId} > ${part.type === 'test' ? part.fullName : '(imports, setup and teardown)'}`,
-          cpuMs: part.meta().cpuMs ?? 0,
-        })),
-      )
-      .toSorted((a, b) => b.cpuMs - a.cpuMs);
-    const top = costs.slice(0, maxLines).filter(({ cpuMs }) => cpuMs >= minCpuMs);
-    if (top.length === 0) return;
-    const totalMs = costs.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
-    console.log(`\nThe tests used ${seconds(totalMs)} of CPU time. The most expensive:`);
-    for (const { name, cpuMs } of top) console.log(`${seconds(cpuMs).padStart(9)}  ${name}`);
+    const files = modules.map(durationOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    printHighest(modules.flatMap(cpuTimesOf), 20, (sum) => `The tests used ${sum} of CPU time. The most expensive:`);
+    printHighest(files, 10, (sum) => `The durations of the files add up to ${sum}. The slowest:`);
+    const durations = Object.fromEntries(files.map(({ name, ms }) => [name, Math.ceil(ms / 1000)]));
+    mkdirSync(reports, { recursive: true });
+    writeFileSync(new URL('durations.json', reports), `${JSON.stringify(durations, undefined, 2)}\n`);
   }
 }

@@ -1,7 +1,7 @@
 const given = process.env['RAFT_SEED'] ?? '1';
 if (!/^\d{1,9}$/.test(given)) throw new Error(`invalid RAFT_SEED "${given}": must be an integer from 0 to 999999999`);
 
-/** The seed of every random test. `pnpm test:long` derives it from the code, and `RAFT_SEED` overrides it. */
+/** The seed of every random test. It is 1 in every tier, unless `pnpm test:search` or you set `RAFT_SEED`. */
 export const seed: number = Number(given);
 
 /**
