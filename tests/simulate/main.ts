@@ -2,7 +2,8 @@ import { parseArgs } from 'node:util';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { runBatch } from '../../packages/testkit/src/simulator/batch/batch.js';
 import { serveTasks } from '../../packages/testkit/src/simulator/batch/tasks.js';
-import { checkInteger, MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js';
+import { MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js';
+import { integerFlag } from './flags.js';
 import { levels } from './levels.js';
 
 const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-edits|rows|node-versions|membership-versions]
@@ -39,12 +40,6 @@ function parse() {
   }).values;
 }
 
-function whole(name: string, text: string, min: number, max: number): number {
-  const value = text === '' ? Number.NaN : Number(text);
-  checkInteger(`--${name}`, Number.isNaN(value) ? text : value, min, max);
-  return value;
-}
-
 async function main(): Promise<number> {
   try {
     const values = parse();
@@ -55,22 +50,22 @@ async function main(): Promise<number> {
     const { nodes, workers, faults } = values;
     const batch = {
       level: values.level ?? 'node',
-      seeds: whole('seeds', values.seeds, 1, MAX_SEED + 1),
-      from: whole('from', values.from, 0, MAX_SEED),
-      nodes: nodes === undefined ? undefined : whole('nodes', nodes, 1, 9),
-      workers: workers === undefined ? undefined : whole('workers', workers, 1, 64),
+      seeds: integerFlag('seeds', values.seeds, 1, MAX_SEED + 1),
+      from: integerFlag('from', values.from, 0, MAX_SEED),
+      nodes: nodes === undefined ? undefined : integerFlag('nodes', nodes, 1, 9),
+      workers: workers === undefined ? undefined : integerFlag('workers', workers, 1, 64),
       onlyFaults:
         faults === undefined
           ? undefined
           : faults === 'none'
             ? []
-            : faults.split(',').map((number) => whole('faults', number, 0, MAX_SEED)),
+            : faults.split(',').map((number) => integerFlag('faults', number, 0, MAX_SEED)),
       demandCoverage: values['demand-coverage'],
       checkpoints: values.checkpoints,
       hashes: values.hashes,
       printLog: values.log,
       brief: values.brief,
-      seedTimeoutMs: whole('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
+      seedTimeoutMs: integerFlag('seed-timeout', values['seed-timeout'], 1, MAX_SEED),
       command: 'pnpm simulate',
     };
     const isAboutOneLevel =

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { isExhaustive } from '../../support/tier.js';
 
 const program = fileURLToPath(new URL('../../../scripts/simulate.mjs', import.meta.url));
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -24,16 +23,6 @@ const hashes = (lines: readonly string[]): string[] => lines.filter((line) => /^
 
 // A test timeout cannot interrupt spawnSync, so `simulate` has its own timeout for hangs.
 describe('simulated clusters', { timeout: 0 }, () => {
-  it.for(['--level node --from 1001 --seeds 300 --nodes 5', '--level recovery --seeds 40'])(
-    'pass and cover every fault and feature with %s',
-    (args, { skip }) => {
-      skip(!isExhaustive, 'runs many seeds; use pnpm test:long --exhaustive');
-      const { code, lines } = simulate([...args.split(' '), '--demand-coverage']);
-      if (code !== 0) throw new Error(lines.join('\n'));
-      expect(lines.at(-1)).toMatch(/^\d+ seeds passed in /);
-    },
-  );
-
   it('fail with --demand-coverage if the seeds miss a fault or feature', () => {
     const args = ['--level', 'node', '--seeds', '1'];
     expect([simulate(args).code, simulate([...args, '--demand-coverage']).code]).toEqual([0, 1]);

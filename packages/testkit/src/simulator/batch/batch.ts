@@ -5,12 +5,11 @@ import { Worker } from 'node:worker_threads';
 import type { SimulationOptions } from '../node/options.js';
 import { checkOptions, checkInteger, MAX_SEED } from '../shared/options.js';
 import type { RunResult } from '../shared/options.js';
-import { messageOf } from '../shared/violation.js';
 import { execute, packageLevels } from './levels.js';
 import type { Levels, Run } from './levels.js';
 import { failureReport, replay, summary } from './report.js';
 import type { Totals } from './report.js';
-import type { Task } from './tasks.js';
+import { inThread } from './thread.js';
 
 export interface BatchOptions {
   readonly from: number;
@@ -142,16 +141,16 @@ async function report(
     const path = join(logFolder, `simulation-${run.seed}.log`);
     // The run takes longer when it logs every event.
     const seedTimeoutMs = Math.max(5000, 2 * timeoutOf(options));
-    await inThread({ seedTimeoutMs }, engine, (ask) => ask({ record: run, path })).catch(() => 'as before');
+    await inThread(engine.startWorker(), seedTimeoutMs, (ask) => ask({ record: run, path })).catch(() => 'as before');
     print(`partial event log: ${path}`);
     return;
   }
   print('shrinking the list of faults …');
   const lines = isInThisThread(options)
     ? await failureReport(engine.levels, run, failed, logFolder, command)
-    : await inThread(options, engine, (ask) => ask({ report: failed, run, logFolder, command })).catch(
-        (error: Error) => [`shrinking failed: ${error.message}`],
-      );
+    : await inThread(engine.startWorker(), timeoutOf(options), (ask) =>
+        ask({ report: failed, run, logFolder, command }),
+      ).catch((error: Error) => [`shrinking failed: ${error.message}`]);
   for (const line of lines as string[]) print(line);
 }
 
@@ -180,7 +179,7 @@ async function runAll(
     }
   };
   const inItsThread = (): Promise<void> =>
-    inThread(options, engine, (ask) =>
+    inThread(engine.startWorker(), timeoutOf(options), (ask) =>
       lane((run) =>
         (ask({ run }) as Promise<RunResult>).catch(({ message }: Error) => ({ unfinished: run, why: message })),
       ),
@@ -194,31 +193,4 @@ async function runAll(
 const isInThisThread = ({ workers, stateMachine, storage }: Batch): boolean =>
   workers === 1 || stateMachine !== undefined || storage !== undefined;
 
-const timeoutOf = ({ seedTimeoutMs = 300_000 }: Pick<Batch, 'seedTimeoutMs'>): number => seedTimeoutMs;
-
-/** Starts a thread for the duration of `use`. `ask` runs one task at a time in it, and rejects after the timeout. */
-async function inThread<T>(
-  options: Pick<Batch, 'seedTimeoutMs'>,
-  engine: Engine,
-  use: (ask: (task: Task) => Promise<unknown>) => Promise<T>,
-): Promise<T> {
-  const worker = engine.startWorker();
-  let [settle, fail]: [(answer: unknown) => void, (error: Error) => void] = [() => {}, () => {}];
-  const answered = (): Promise<unknown> => new Promise((resolve, reject) => ([settle, fail] = [resolve, reject]));
-  worker.on('message', (answer) => settle(answer));
-  // A thread ends with an error if, for example, its memory is exhausted.
-  worker.on('error', (error) => fail(new Error(`the worker thread crashed: ${messageOf(error)}`)));
-  const ready = answered();
-  try {
-    return await use(async (task) => {
-      await ready;
-      const answer = answered();
-      const timer = setTimeout(() => fail(new Error('the run timed out')), timeoutOf(options));
-      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is a worker thread, not a window
-      worker.postMessage(task);
-      return answer.finally(() => clearTimeout(timer));
-    });
-  } finally {
-    await worker.terminate();
-  }
-}
+const timeoutOf = ({ seedTimeoutMs = 300_000 }: Batch): number => seedTimeoutMs;

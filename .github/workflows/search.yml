@@ -1,0 +1,40 @@
+# Tries new seeds in each simulator and in the random tests. The log ends with the command that repeats each failure.
+name: search
+on:
+  schedule:
+    - cron: '31 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  search:
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments:
+          - --level core --level node --level recovery --demand-coverage
+          - --level node-versions --level node-tables --level rows --level membership-versions --demand-coverage
+          - --level membership --level directory --level scratch --level memory --level node-edits --level checkpoints
+          # These tests run on the real clock, so they need spare cores.
+          - --level tests --workers 2
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The upgrade tests build earlier commits, so they need the full history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      # Root is needed for the tests that mount file systems or create network namespaces.
+      - run: sudo git config --global --add safe.directory "$PWD"
+      - run: sudo env "PATH=$PATH" npx -y pnpm@10.34.9 test:search --minutes 120 ${{ matrix.arguments }}
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: search-${{ strategy.job-index }}
+          path: reports/search
+          if-no-files-found: ignore
