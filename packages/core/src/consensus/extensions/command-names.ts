@@ -1,3 +1,4 @@
+import type { AppendEntries } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { membersOf } from '../configuration.js';
 import type { Follower, Leader, RaftState } from '../state.js';
@@ -13,6 +14,15 @@ const recordOf = ({ commandNames }: Configuration, id: NodeId): string => comman
 
 const isRecorded = ({ configuration, id, options }: RaftState): boolean =>
   recordOf(configuration, id) === (options.commandNames ?? '');
+
+/** Records how far this follower must apply the log to have caught up with its leader. */
+export function recordFirstCommit(
+  { follower }: Follower,
+  { entries, leaderCommit, prevLogIndex }: AppendEntries,
+): void {
+  // An unordered heartbeat has neither a log position nor the commit index.
+  if (prevLogIndex + entries.length + leaderCommit > 0) follower.firstCommit ??= leaderCommit;
+}
 
 /**
  * Whether this follower has just applied what was committed when it first heard from its leader. It reports no earlier:

@@ -1,4 +1,4 @@
-import type { RequestVote } from '../../messages.js';
+import type { AppendEntries, RequestVote } from '../../messages.js';
 import type { Configuration, NodeId } from '../../types.js';
 import { isVoter } from '../configuration.js';
 import type { Progress } from '../progress.js';
@@ -25,6 +25,10 @@ export function storeStatus(state: RaftState, id: NodeId, storeId: string): Stor
 
 export function hasLostStorage({ configuration, id, options }: RaftState): boolean {
   return hasOtherStorage(configuration, id, options.storeId);
+}
+
+export function recordLeaderCommit(state: RaftState, { leaderCommit }: AppendEntries): void {
+  state.leaderCommit = Math.max(state.leaderCommit, leaderCommit);
 }
 
 /**
