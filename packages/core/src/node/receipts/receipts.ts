@@ -145,7 +145,8 @@ export class Receipts {
     const start = Math.max(startOfReceipt(data), this.#start);
     const differences = differencesAfter(start, receipt, this.#takeThrough(receipt.at(-1)!.index));
     if (differences.length === 0) return;
-    if (this.#stopsIn(term)) throw new Error(`${describeDifferences(differences)}. ${AFTER_STOP}`);
+    if (this.#stopsIn(term))
+      throw Object.assign(new Error(`${describeDifferences(differences)}. ${AFTER_STOP}`), { reason: 'resultsDiffer' });
     const { index = differences[0]!.index, commands = [] } = this.status ?? {};
     const unreported = differences.filter(({ name }) => !commands.includes(name));
     this.#lastDifferingIndex = differences.at(-1)!.index;

@@ -102,14 +102,14 @@ export class EditsRun implements VersionedRun {
     }
   }
 
-  logged(id: NodeId, event: unknown, message: string): void {
+  logged(id: NodeId, event: unknown, _message: string, error: unknown): void {
     if (event === 'results_differ') this.#checks.reported(id);
-    if (event === 'node_failed' && isStopForResults(message)) this.#checks.stopped(id);
+    if (event === 'node_failed' && isStopForResults(error)) this.#checks.stopped(id);
   }
 
   /** The operator rolls the member back. If it stops without the edit, an edited leader has appended a receipt. */
   isRefusal(id: NodeId, error: unknown): boolean {
-    if (!isStopForResults(String(error))) return false;
+    if (!isStopForResults(error)) return false;
     this.#checks.stopped(id);
     this.#installed.set(id, { isEdited: false, stops: this.#checks.releaseOf(id).isEdited });
     return true;

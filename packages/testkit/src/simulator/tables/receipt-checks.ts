@@ -27,8 +27,11 @@ export const receiptSituations = [
   'editsMadePermanent',
 ] as const;
 
-/** The error has no dedicated code. */
-export const isStopForResults = (message: string): boolean => message.includes('stopIfResultsDiffer');
+/** Whether `stopIfResultsDiffer` has caused this error. A node logs the cause itself, and wraps it for its callers. */
+export function isStopForResults(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return ('reason' in error && error.reason === 'resultsDiffer') || isStopForResults(error.cause);
+}
 
 export interface EditedRelease {
   readonly isEdited: boolean;
