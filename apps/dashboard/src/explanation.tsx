@@ -44,7 +44,9 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
         {(isSilent ? [] : facts).map((fact, place) => (
           <FactText key={`${frame}.${place}`} fact={fact} words={words} rules={rules} />
         ))}
-        {track.error !== undefined && isLast && <Failure text={track.error} words={words} isSeed={isSeed} />}
+        {track.error !== undefined && isLast && (
+          <Failure text={track.error} cause={track.cause} words={words} isSeed={isSeed} />
+        )}
         {track.hasEnded && track.error === undefined && isLast && !isSeed && <p>{ui.nothing}</p>}
         {isAtEnd && lesson === undefined && track.error === undefined && (
           <p class="end">{isSeed ? ui.seedEnds : `${source.type === 'scenario' ? ui.asExpected : ''} ${ui.goesOn}`}</p>
@@ -66,16 +68,21 @@ export function Explanation({ show, isAsking, words, rules }: ExplanationProps):
 /** Shows why playback stopped. For a failed simulator check, it also names the violated guarantee. */
 function Failure({
   text,
+  cause,
   isSeed,
   words: { language, ui },
-}: Pick<ExplanationProps, 'words'> & { readonly text: string; readonly isSeed: boolean }): JSX.Element {
+}: Pick<ExplanationProps, 'words'> & {
+  readonly text: string;
+  readonly cause: unknown;
+  readonly isSeed: boolean;
+}): JSX.Element {
   if (!isSeed)
     return (
       <p role="alert">
         {ui.failed} <code>{text}</code>
       </p>
     );
-  const guarantee = guaranteeFor(text, language);
+  const guarantee = guaranteeFor(cause, language);
   return (
     <div role="alert" class="lesson failure">
       <h2>{ui.check}</h2>

@@ -2,8 +2,10 @@ import { simulateCore } from '@raft/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { pageLink } from '../../../packages/testkit/src/simulator/batch/report.js';
 import { readLink, writeLink } from '../src/playground/link.js';
+import { SeedPlayer } from '../src/playground/seed-player.js';
 import { next, open, previous } from '../src/playground/show.js';
 import type { Playback } from '../src/playground/show.js';
+import { Track } from '../src/playground/track.js';
 import { languages } from '../src/words/language.js';
 import { guaranteeFor } from '../src/words/guarantees.js';
 
@@ -49,8 +51,11 @@ describe('a simulator seed', () => {
   });
 
   it('names the guarantee that a failed check protects', () => {
-    const check = 'figure 8: the leader of term 9 directly commits 11:5 from an earlier term';
-    expect(guaranteeFor(check, 'en')).toContain('replicas only for entries from its current term');
-    expect(guaranteeFor('2 votes for 1 and 3 in term 4', 'zh')).toContain('只有一票');
+    const failure = Object.assign(new Error('any wording'), { guarantee: 'currentTermCommit' });
+    const track = new Track('', [], new SeedPlayer({ steps: [], failure, electionMs: 1 }));
+    track.frame(0);
+    expect(guaranteeFor(track.cause, 'en')).toContain('replicas only for entries from its current term');
+    expect(guaranteeFor({ guarantee: 'oneVotePerTerm' }, 'zh')).toContain('只有一票');
+    expect(guaranteeFor(new Error('2 votes for 1 and 3 in term 4'), 'en')).toBeUndefined();
   });
 });

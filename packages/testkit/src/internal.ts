@@ -3,4 +3,5 @@ export { simulateCore } from './simulator/core/simulation.js';
 export type { Turn } from './simulator/core/host.js';
 export type { Member, Spectator } from './simulator/core/member.js';
 export type { Flight } from './simulator/shared/links.js';
+export type { Guarantee, Violation } from './simulator/shared/violation.js';
 export { viewNode } from './scenario/view.js';

@@ -37,6 +37,8 @@ export class Track {
   readonly frames: Frame[] = [];
   /** Why playback stopped: a script line failed, or the Raft core violated an invariant. */
   error: string | undefined;
+  /** The thrown value that `error` describes. */
+  cause: unknown;
   /** The number of the script's last frame, once it is known. */
   scriptEnd: number | undefined;
   readonly electionMs: number;
@@ -122,6 +124,7 @@ export class Track {
     } catch (error) {
       this.#isOver = true;
       if (action === undefined) this.scriptEnd ??= at;
+      this.cause = error;
       this.error = error instanceof Error ? error.message : String(error);
     }
   }

@@ -57,6 +57,7 @@ export class Checker {
       raft.commitIndex === Math.max(commitIndex, disk.base.index, disk.snapshot?.meta.index ?? 0) &&
         raft.lastIndex === disk.lastIndex,
       () => `${id} restarts with a different commit index or log than its disk has`,
+      'durability',
     );
     const log = new Content();
     log.base = disk.base.index < this.ledger.base.index ? disk.base : this.ledger.base;
@@ -122,7 +123,7 @@ export class Checker {
       last = entries.at(-1)
     ) {
       if (last.index < raft.firstIndex) break;
-      must(!led, () => `Leader Append-Only: ${id} drops entry ${last?.index} while it leads`);
+      must(!led, () => `Leader Append-Only: ${id} drops entry ${last?.index} while it leads`, 'leaderAppendOnly');
       this.ledger.checkDropped(id, raft.term, last);
       entries.pop();
     }
@@ -144,7 +145,7 @@ export class Checker {
     const index = raft.firstIndex - 1;
     const term = raft.termAt(index) as Term;
     if (index < this.ledger.base.index || log.termAt(index) === term) return;
-    must(!led, () => `Leader Append-Only: ${id} drops its log while it leads`);
+    must(!led, () => `Leader Append-Only: ${id} drops its log while it leads`, 'leaderAppendOnly');
     must(
       index <= this.ledger.committedIndex &&
         (this.ledger.committed(index)?.entry.term ?? this.ledger.base.term) === term,
@@ -174,6 +175,7 @@ export class Checker {
         [asked, ...asked.lost].some(({ hardState }) => hardState.term >= raft.term) ||
         raft.votedFor === id,
       () => `${id} votes for ${raft.votedFor} in term ${raft.term}, but that node did not request votes in that term`,
+      'oneVotePerTerm',
     );
     seen.term = raft.term;
     seen.votedFor = raft.votedFor;
@@ -247,7 +249,11 @@ export class Checker {
     for (const entry of applied) {
       must(entry.index === ++seen.appliedIndex, () => `${id} applies ${entry.index} instead of ${seen.appliedIndex}`);
       this.ledger.checkCommitted(id, entry.index, entry);
-      must(disk.holds(entry.index, entry.term), () => `${id} applies ${entry.index}, which is not on its disk`);
+      must(
+        disk.holds(entry.index, entry.term),
+        () => `${id} applies ${entry.index}, which is not on its disk`,
+        'durability',
+      );
     }
     must(
       appliedIndex === seen.appliedIndex,
@@ -314,6 +320,7 @@ export class Checker {
       must(
         message.index <= Math.max(disk.lastIndex, disk.snapshot?.meta.index ?? 0),
         () => `${id} reports snapshot ${message.index} as installed, but it is not on its disk`,
+        'durability',
       );
       this.#acknowledges(seen, message.term, message.index);
     }

@@ -182,7 +182,11 @@ export class Host {
       const from = this.appliedIndex + 1;
       const cached = this.raft.cachedEntries(from, to, Number.POSITIVE_INFINITY);
       const entries = cached ?? this.disk.read(from, to, Number.POSITIVE_INFINITY);
-      must(entries.length > 0, () => `${this.id} cannot apply entry ${from}: it is neither in memory nor on its disk`);
+      must(
+        entries.length > 0,
+        () => `${this.id} cannot apply entry ${from}: it is neither in memory nor on its disk`,
+        'durability',
+      );
       applied.push(...entries);
       this.appliedIndex += entries.length;
     }

@@ -72,16 +72,17 @@ export class ReadChecker {
   /** `index` is undefined if the read failed. `leader` is undefined if a follower served the read. */
   ended(read: number, index: LogIndex | undefined, leader: Confirmer | undefined): void {
     const began = this.#pending.get(read);
-    must(began !== undefined, () => `read ${read} completed twice, or was never requested`);
+    must(began !== undefined, () => `read ${read} completed twice, or was never requested`, 'linearizableReads');
     this.#pending.delete(read);
     if (index === undefined) return;
     must(
       index >= began.ackedIndex,
       () => `read ${read} was confirmed at index ${index}, but ${began.ackedIndex} was acknowledged before it began`,
+      'linearizableReads',
     );
     if (leader === undefined || began.level === 'lease') return;
     const hasResponded = (voter: NodeId): boolean => this.#hasResponded(voter, leader, began.step);
     const isConfirmed = leader.configurations.some((one) => isQuorum(one, hasResponded));
-    must(isConfirmed, () => `read ${read} was confirmed without a response from a quorum`);
+    must(isConfirmed, () => `read ${read} was confirmed without a response from a quorum`, 'linearizableReads');
   }
 }

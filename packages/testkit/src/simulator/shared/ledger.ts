@@ -102,11 +102,12 @@ export class Ledger {
       return;
     }
     const same = known.entry.type === entry.type && this.#isSameData(known.entry.data, entry.data);
-    must(same, () => `Log Matching: ${id} has a different entry ${entry.index} in term ${entry.term}`);
+    must(same, () => `Log Matching: ${id} has a different entry ${entry.index} in term ${entry.term}`, 'logMatching');
     must(
       known.previousTerm === previousTerm || known.previousTerm === undefined || previousTerm === undefined,
       () =>
         `Log Matching: the entry before ${entry.index}:${entry.term} has term ${previousTerm} on ${id}, not ${known.previousTerm}`,
+      'logMatching',
     );
   }
 
@@ -119,6 +120,7 @@ export class Ledger {
     must(
       before === undefined || before === candidate,
       () => `${voter} votes for ${before} and ${candidate} in term ${term}`,
+      'oneVotePerTerm',
     );
     votes.set(key, candidate);
   }
@@ -128,6 +130,7 @@ export class Ledger {
     must(
       durable.term === term && durable.votedFor === id,
       () => `${id} leads in term ${term}: its disk does not have that term`,
+      'durability',
     );
     this.vote(term, id, storeId, id);
   }
@@ -140,18 +143,23 @@ export class Ledger {
         isLogUnknown || byTerm > term || log.holds(entry.index, entry.term),
         () =>
           `Leader Completeness: ${id} leads in term ${term} without the committed entry ${entry.index}:${entry.term}`,
+        'leaderCompleteness',
       );
     }
     const { stores } = membership;
     const other = this.#leaderships.get(term)?.id;
-    must(other === undefined, () => `Election Safety: ${other} and ${id} lead in term ${term}`);
+    must(other === undefined, () => `Election Safety: ${other} and ${id} lead in term ${term}`, 'electionSafety');
     const votes = [...(this.#votes.get(term) ?? [])].filter(([, candidate]) => candidate === id).map(([key]) => key);
     // A vote counts only if the voter still has the storage that the configuration records for it.
     const hasVote = (voter: NodeId): boolean =>
       votes.some((key) =>
         stores[voter] === undefined ? key.startsWith(`${voter}@`) : key === `${voter}@${stores[voter]}`,
       );
-    must(isQuorum(membership, hasVote), () => `${id} leads in term ${term} without the votes of a quorum`);
+    must(
+      isQuorum(membership, hasVote),
+      () => `${id} leads in term ${term} without the votes of a quorum`,
+      'electionSafety',
+    );
     this.lastTerm = Math.max(this.lastTerm, term);
     const electedTerms = log.terms().filter((run) => run.term < term);
     const ownFrom = log.terms().find((run) => run.term >= term)?.index;
@@ -191,13 +199,19 @@ export class Ledger {
     must(
       last.term === term,
       () => `figure 8: the leader of term ${term} directly commits ${last.index}:${last.term} from an earlier term`,
+      'currentTermCommit',
     );
-    must(isDurable(last), () => `the leader of term ${term} commits ${last.index}, which no quorum has on its disks`);
+    must(
+      isDurable(last),
+      () => `the leader of term ${term} commits ${last.index}, which no quorum has on its disks`,
+      'durability',
+    );
     for (const [later, { id }] of this.#leaderships) {
       const there = later <= term ? term : this.leaderTermAt(later, last.index);
       must(
         there === term || there === undefined,
         () => `Leader Completeness: ${id} leads in term ${later} without the committed entry ${last.index}:${term}`,
+        'leaderCompleteness',
       );
     }
     for (const entry of entries) {
@@ -211,17 +225,26 @@ export class Ledger {
   checkDropped(id: NodeId, term: Term, entry: Entry): void {
     const committed = this.committed(entry.index);
     const kept = committed === undefined || committed.entry.term !== entry.term || term < committed.byTerm;
-    must(kept, () => `${id} drops the committed entry ${entry.index}:${entry.term} in term ${term}`);
+    must(
+      kept,
+      () => `${id} drops the committed entry ${entry.index}:${entry.term} in term ${term}`,
+      'leaderCompleteness',
+    );
   }
 
   /** State Machine Safety: no node may hold another entry at a committed index. */
   checkCommitted(id: NodeId, index: LogIndex, entry: Entry | undefined): void {
     const known = this.committed(index)?.entry;
-    must(known !== undefined, () => `${id} mistakes entry ${index} for committed, but no leader has committed it`);
+    must(
+      known !== undefined,
+      () => `${id} mistakes entry ${index} for committed, but no leader has committed it`,
+      'stateMachineSafety',
+    );
     if (entry === undefined) return;
     must(
       known.term === entry.term && this.#isSameData(known.data, entry.data),
       () => `State Machine Safety: ${id} has ${index}:${entry.term} where ${index}:${known.term} is committed`,
+      'stateMachineSafety',
     );
   }
 }
@@ -234,6 +257,7 @@ export function checkTermAndVote(id: NodeId, before: Vote, after: Vote): void {
   must(
     after.term > before.term || before.votedFor === undefined || after.votedFor === before.votedFor,
     () => `${id} changes its vote from ${before.votedFor} to ${after.votedFor} in term ${after.term}`,
+    'oneVotePerTerm',
   );
 }
 

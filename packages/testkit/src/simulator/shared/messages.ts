@@ -56,6 +56,7 @@ export function checkMessage(
           message.index <= (durable.snapshot?.meta.index ?? 0) ||
           message.index <= status.commitIndex,
         () => `${id} reports snapshot ${message.index} as installed, but it is not on its disk`,
+        'durability',
       );
       break;
     default:
@@ -96,6 +97,7 @@ function checkTerm(id: NodeId, message: Message, durableTerm: Term): void {
   must(
     message.term <= durableTerm,
     () => `${id} sends term ${message.term} (${message.type}), but its disk has ${durableTerm}`,
+    'durability',
   );
 }
 
@@ -104,6 +106,7 @@ function checkVote(ledger: Ledger, term: Term, candidate: NodeId, { durable, id:
   must(
     durableTerm > term || (durableTerm === term && durableVote === candidate),
     () => `${voter} sends its vote for ${candidate} in term ${term}, but its disk has ${durableVote}`,
+    'oneVotePerTerm',
   );
   ledger.vote(term, voter, storeId, candidate);
 }
@@ -116,5 +119,6 @@ function checkMatch(ledger: Ledger, id: NodeId, durable: Content, term: Term, ma
     () =>
       `${id} claims to match the leader of term ${term} up to ${matchIndex}:${leaderTerm}, ` +
       `but its disk has term ${durable.termAt(matchIndex)} there`,
+    'logMatching',
   );
 }

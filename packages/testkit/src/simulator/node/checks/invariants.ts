@@ -179,6 +179,7 @@ export class Invariants {
     must(
       !led || seen.cutBack.length === 0,
       () => `Leader Append-Only: ${id} drops ${seen.cutBack.length} entries while it leads`,
+      'leaderAppendOnly',
     );
     if (status.role === 'leader') this.#checkLeader(id, status, led, disk);
     // A leader that is deposed in this step may have committed entries just before.
@@ -269,6 +270,7 @@ export class Invariants {
     must(
       commitIndex <= this.ledger.committedIndex,
       () => `${id} mistakes entry ${commitIndex} for committed, but no leader has committed it`,
+      'stateMachineSafety',
     );
     if (seen.isLagging) return;
     const until = Math.min(commitIndex, Math.max(written.lastIndex, written.snapshot?.meta.index ?? 0));
@@ -308,6 +310,7 @@ export class Invariants {
     must(
       appliedIndex <= Math.max(durable.lastIndex, durable.snapshot?.meta.index ?? 0),
       () => `${id} has applied ${appliedIndex}, which is not on its disk`,
+      'durability',
     );
     for (let index = seen.machineIndex + 1; index <= appliedIndex; index++) this.#recordOutcome(id, index, undefined);
     seen.machineIndex = Math.max(seen.machineIndex, appliedIndex);
@@ -327,6 +330,7 @@ export class Invariants {
       must(
         known.term === term && (known.type !== EntryType.command || isSame(known.data, command)),
         () => `State Machine Safety: ${id} applies ${index}:${term}, but ${index}:${known.term} is committed`,
+        'stateMachineSafety',
       );
       for (let skipped = seen.machineIndex + 1; skipped < index; skipped++) this.#recordOutcome(id, skipped, undefined);
       if (index > this.#outcomeIndex)
@@ -359,6 +363,7 @@ export class Invariants {
     must(
       this.#outcomes[index] === outcome,
       () => `State Machine Safety: the command at ${index} has a different result on ${id} than on other nodes`,
+      'stateMachineSafety',
     );
   }
 }
