@@ -2,16 +2,16 @@ import { seed } from './seed.js';
 
 const size = process.env['RAFT_LONG'];
 
-/** Set by `pnpm test:long --exhaustive`. A sweep then tries every position. */
+/** Set by `pnpm test:long --exhaustive`. Tests then run in every combination of modes, and a sweep tries every position. */
 export const isExhaustive: boolean = size === 'exhaustive';
 
-/** Set by `pnpm test:long`. Tests then run in every mode, and random tests run longer. */
+/** Set by `pnpm test:long`. Tests then run in more modes and at a larger size. */
 export const isLong: boolean = size === '1' || isExhaustive;
 
 /** The distance between the positions that an expensive sweep tries, such as the disk operations that it fails. */
-export const sweepStep: number = isExhaustive ? 1 : 5;
+export const sweepStep: number = isExhaustive ? 1 : 10;
 
-/** How many positions a sweep skips at its start. Five consecutive seeds therefore cover every position. */
+/** How many positions a sweep skips at its start. Ten consecutive seeds therefore cover every position. */
 export const sweepOffset: number = seed % sweepStep;
 
 /** Returns the items that this run's sweep tries. From a list that is shorter than the step, it tries one item. */

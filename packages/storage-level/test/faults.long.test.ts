@@ -19,7 +19,7 @@ import { WriterProcess } from './support/writer-process.js';
 /** The long tier sweeps the operations. Otherwise, the seed selects a few. */
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
-const minCases = isExhaustive ? 100 : isLong ? 15 : 0;
+const minCases = isExhaustive ? 100 : isLong ? 75 / sweepStep : 0;
 const steps = 30;
 /** With this seed, the writer truncates, compacts and takes a snapshot within `steps` steps. */
 const writerSeed = 5;

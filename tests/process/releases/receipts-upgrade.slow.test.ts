@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { builtRelease } from '../../support/releases.js';
-import { isLong, variants } from '../../support/tier.js';
+import { isExhaustive, isLong, variants } from '../../support/tier.js';
 import { dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { AppRelease, Id } from '../support/ledger-cluster.js';
 
@@ -15,7 +15,8 @@ const deployed = isLong ? ids : ids.slice(0, 1);
 
 describe.for(variants(['startNode', 'joinCluster'] as const))('%s', (api) => {
   // A clean stop takes a snapshot. After SIGKILL, one release replays what the other has written.
-  it.for(variants(['kill', 'stop'] as const))(
+  const ends = api === 'startNode' ? (['kill', 'stop'] as const) : (['stop', 'kill'] as const);
+  it.for(isExhaustive ? ends : ends.slice(0, 1))(
     `tables report no difference during an upgrade from ${commit} and a rollback, with %s`,
     async (end, { skip }) => {
       skip(!knowsCommit(commit), `this clone does not contain commit ${commit}`);

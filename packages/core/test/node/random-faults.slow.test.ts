@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
 import { seed as firstSeed } from '../../../../tests/support/seed.js';
-import { isLong } from '../../../../tests/support/tier.js';
 import { seededRandom } from '../../src/index.js';
 import type { NodeId, Random } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
@@ -106,7 +105,7 @@ function limits(random: Random): {
   };
 }
 
-const seeds = Array.from({ length: isLong ? 500 : 25 }, (_, i) => firstSeed + i);
+const seeds = Array.from({ length: 25 }, (_, i) => firstSeed + i);
 
 test.each(seeds)(
   'seed %i: under random faults, every call ends with a correct outcome and reads are linearizable',

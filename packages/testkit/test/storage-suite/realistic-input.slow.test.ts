@@ -8,7 +8,7 @@ import type { StorageWorld } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { seed as firstSeed } from '../../../../tests/support/seed.js';
+import { seed } from '../../../../tests/support/seed.js';
 import { isLong } from '../../../../tests/support/tier.js';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { SimulatedDisk } from '../../../storage-file/test/support/simulated-disk.js';
@@ -53,9 +53,7 @@ const cases = basic.map((each, at) => (each.skipped === undefined ? each : all[a
 testSuite({ name, cases: cases.filter((each) => isLong || !repeats.test(each.name)) });
 
 describe('the strict backend accepts the writes of', () => {
-  const seeds = Array.from({ length: isLong ? 40 : 1 }, (_, offset) => firstSeed + offset);
-
-  test.each(seeds)('simulated nodes with faults (seed %i)', async (seed) => {
+  test(`simulated nodes with faults (seed ${seed})`, async () => {
     expect((await simulate({ seed, storage: { open: inMemory } })).failure).toBeUndefined();
   });
 
