@@ -1,6 +1,8 @@
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { root } from '../../repo/files.js';
 
@@ -61,6 +63,23 @@ test('runs a test file with the seed, and keeps its output if it fails', () => {
     output: expect.stringContaining('to repeat: RAFT_SEED=5 pnpm test:long missing.test.ts'),
   });
   expect(readFileSync(join(root, 'reports/search/tests-5.log'), 'utf8')).toMatch(/RAFT_SEED=5[^]*No test files found/);
+});
+
+test.each(['SIGINT', 'SIGTERM'] as const)('prints its totals after %s, and reports no failure', async (signal) => {
+  const source = `import('./scripts/import-simulator.mjs').then(async ({ importSimulator }) => {
+    const { main } = await importSimulator('search');
+    const args = '--level tests --level core --from 4 --minutes 3 --workers 2'.split(' ');
+    process.exitCode = await main(args, ['packages/testkit/test/simulator/core.long.test.ts']);
+  })`;
+  const log = join(root, 'reports/search/tests-4.log');
+  rmSync(log, { force: true });
+  const child = spawn(process.execPath, ['-e', source], { cwd: root });
+  const output = text(child.stdout);
+  await expect.poll(() => existsSync(log) && readFileSync(log, 'utf8')).toContain('RAFT_SEED=4');
+  child.kill(signal);
+  expect(await once(child, 'exit')).toEqual([130, null]);
+  expect(await output).toMatch(/^tests +0 +0 .*\ncore +\d+ +0 /m);
+  expect(existsSync(log)).toBe(false);
 });
 
 test.each([
