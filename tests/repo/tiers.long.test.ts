@@ -28,8 +28,13 @@ function repository(bodies: Record<string, string>, durations: Record<string, nu
     write('reports/ran', '');
     const env = { PATH: process.env['PATH'], ...variables };
     const command = ['scripts/test.mjs', '--long', '--maxWorkers=1', ...args];
-    const { status, stdout } = spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8', timeout: 150_000 });
-    return { status, stdout, ran: read('reports/ran').split('').toSorted().join('') };
+    const { status, stdout, stderr } = spawnSync(process.execPath, command, {
+      cwd,
+      env,
+      encoding: 'utf8',
+      timeout: 150_000,
+    });
+    return { status, stdout, stderr, ran: read('reports/ran').split('').toSorted().join('') };
   }
   return { run, read };
 }
@@ -44,6 +49,18 @@ test('the long tier leaves a file to the gate, unless its size or seed differs o
   expect(run()).toMatchObject({ status: 0, ran: 'ab' });
   expect(run([], { RAFT_SEED: '7' })).toMatchObject({ ran: 'abc', stdout: expect.stringContaining('seed 7') });
   expect(run(['c.test'])).toMatchObject({ ran: 'c', stdout: expect.stringContaining('seed 1') });
+});
+
+test('an unknown option runs nothing', () => {
+  const { run } = repository({ 'a.long.test.ts': passes, 'b.long.test.ts': passes });
+  expect(run(['--exhaustiv', 'a.long'])).toMatchObject({ status: 2, ran: '', stderr: 'unknown option --exhaustiv\n' });
+  const known = ['--no-color', '--test-timeout=9000', '--outputFile.json=reports/a.json', '-t', 'passes', 'a.long'];
+  expect(run(known)).toMatchObject({ status: 0, ran: 'a' });
+});
+
+test('a focused test fails the long tier', () => {
+  const { run } = repository({ 'a.long.test.ts': `test.only('a', () => {}); ${passes}` });
+  expect(run().status).toBe(1);
 });
 
 test('shards are balanced by the recorded durations, and include the files without a record', () => {
@@ -61,6 +78,8 @@ test('a run records the duration of each file, and prints the slowest files and 
   expect(status).toBe(1);
   expect(stdout).toMatch(/The slowest:\n[^]* s {2}a\.long\.test\.ts\n/);
   expect(stdout).toContain('To repeat the failures:\n  pnpm test:long b.long.test.ts\n');
+  // Repeating a failure must not replace the record.
+  expect(run(['b.long']).ran).toBe('b');
   const durations = JSON.parse(read('reports/durations.json'));
   expect(Object.keys(durations)).toEqual(['a.long.test.ts', 'b.long.test.ts']);
   expect(durations['a.long.test.ts']).toBeGreaterThan(1);

@@ -30,14 +30,15 @@ const cpuTimesOf = (module: TestModule): Cost[] =>
   }));
 
 /**
- * Prints where the time of a run went, and writes each file's duration to `reports/durations.json`, in the format of
- * `tests/durations.json`.
+ * Prints where the time of a run went. After a whole run of the long tier, it also writes each file's duration to
+ * `reports/durations.json`, in the format of `tests/durations.json`.
  */
 export default class CostReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     const files = modules.map(durationOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
     printHighest(modules.flatMap(cpuTimesOf), 20, (sum) => `The tests used ${sum} of CPU time. The most expensive:`);
     printHighest(files, 10, (sum) => `The durations of the files add up to ${sum}. The slowest:`);
+    if (process.env['RAFT_RECORD_DURATIONS'] !== '1') return;
     const durations = Object.fromEntries(files.map(({ name, ms }) => [name, Math.ceil(ms / 1000)]));
     mkdirSync(reports, { recursive: true });
     writeFileSync(new URL('durations.json', reports), `${JSON.stringify(durations, undefined, 2)}\n`);
