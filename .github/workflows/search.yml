@@ -38,3 +38,13 @@ jobs:
           name: search-${{ strategy.job-index }}
           path: reports/search
           if-no-files-found: ignore
+
+  explore:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npx -y pnpm@10.34.9 explore --deep

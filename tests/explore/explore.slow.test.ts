@@ -2,7 +2,7 @@ import { Raft } from '@raft/core/consensus';
 import { expect, test } from 'vitest';
 import { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { seed } from '../support/seed.js';
-import { isLong } from '../support/tier.js';
+import { isExhaustive, isLong } from '../support/tier.js';
 import { bugs } from './bugs.js';
 import { explore } from './command.js';
 import { loadCore } from './core.js';
@@ -34,10 +34,18 @@ const longOnly = new Set([
 const selected = Object.keys(scenarios).filter((name) => isLong || !longOnly.has(name));
 
 test('every scenario holds within its bounds, and finds its planted bug', async () => {
-  const { code, output } = await explore(isLong ? '--deep' : selected.join(' '));
+  const { code, output } = await explore(isExhaustive ? '--deep' : selected.join(' '));
   expect(output).toContain(`${selected.length} passed, 0 failed`);
   expect(code).toBe(0);
 });
+
+// Only the larger bounds of these scenarios handle two events in one step.
+if (isLong) {
+  test('two events in one step violate no property', async () => {
+    const { code, output } = await explore('--deep conflicting-logs snapshot');
+    expect([code, output]).toEqual([0, expect.stringContaining('2 passed, 0 failed')]);
+  });
+}
 
 test('every property is violated by the planted bug of some scenario', () => {
   const violated = selected.map((name) => bugs[scenarios[name]!.bug].violates);

@@ -19,6 +19,15 @@ export function swept<Item>(items: readonly Item[]): Item[] {
   return items.filter((_, index) => index % sweepStep === sweepOffset % items.length);
 }
 
+/**
+ * Divides the variants of a test among the modes that it runs in, and returns the share of one mode. Each mode and each
+ * variant occurs at least once. The seed rotates the shares, and with `--exhaustive`, each mode gets all variants.
+ */
+export function shareOf<Mode, const Variant>(mode: Mode, modes: readonly Mode[], all: readonly Variant[]): Variant[] {
+  const shares = Math.min(modes.length, all.length);
+  return all.filter((_, at) => isExhaustive || (at + 1) % shares === (modes.indexOf(mode) + seed) % shares);
+}
+
 /** Returns all variants of an expensive test in the long tier, and otherwise only the first. */
 export function variants<const Variant>(all: readonly Variant[]): readonly Variant[] {
   return isLong ? all : all.slice(0, 1);

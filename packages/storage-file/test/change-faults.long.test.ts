@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import { inspectFileStorage } from '@raft/storage-file';
-import { isLong } from '../../../tests/support/tier.js';
+import { isExhaustive, sweepOffset } from '../../../tests/support/tier.js';
 import { cases, directory, freezeDate, makeDisk, outcome, start } from './support/changes.js';
 import type { Case } from './support/changes.js';
 import { faults } from './support/simulated-disk.js';
@@ -55,9 +55,9 @@ describe('storage-file: repair and recovery are atomic', () => {
       const counts = new Map<string, number>();
       for (const [way, kind] of faults.entries()) {
         const next = (at: number): number => {
-          if (isLong) return at + 1;
+          if (isExhaustive) return at + 1;
           // The initial read-only operations are repetitive, so sample them more sparsely.
-          return at < firstChange ? Math.min(at + 17, firstChange + (way % stride)) : at + stride;
+          return at < firstChange ? Math.min(at + 17, firstChange + ((way + sweepOffset) % stride)) : at + stride;
         };
         for (let at = 1; ; at = next(at)) {
           const disk = made.clone(seededRandom(at));

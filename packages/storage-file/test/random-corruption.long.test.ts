@@ -7,12 +7,12 @@ import type { Random } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { seed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isExhaustive, isLong } from '../../../tests/support/tier.js';
 import { contentOf, entry, identity } from './support/model.js';
 import type { Content } from './support/model.js';
 
 /** The number of cases for each kind of corruption. */
-const each = isLong ? 150 : 19;
+const each = isExhaustive ? 150 : isLong ? 50 : 19;
 const segmentBytes = 128 * 1024;
 const blockBytes = 4096;
 const configuration = { voters: ['n1'], outgoing: [], learners: [], addresses: {}, stores: {}, returning: [] };

@@ -203,7 +203,7 @@ describe('storage-level: fault injection in I/O operations', () => {
     const reason = skipReason();
     if (reason !== undefined) return context.skip(reason);
     let cases = 0;
-    for (let killedAt = isLong ? 10 : 10 + below(100); ; killedAt += isLong ? 60 : 1000) {
+    for (let killedAt = isExhaustive ? 10 : 10 + below(100); ; killedAt += isExhaustive ? 60 : isLong ? 180 : 1000) {
       const killed = newWriter();
       if (!(await fail(killed, faults['torn write']!, 'write', killedAt, steps))) break;
       const normally = await runBaseline(0, killed.writer);

@@ -29,8 +29,10 @@ async function platform() {
   return { root, start, stopAll, newHistories };
 }
 
-// A client has no directory.
-const applicable = modes({ alone: 'shared, thread', mixed: 'plain' }).filter(({ isClient }) => !isClient);
+// A client has no directory, and these cases bring their own state machine.
+const applicable = modes({ alone: 'shared, thread', mixed: 'plain' }).filter(
+  ({ isClient, hasRows }) => !isClient && !hasRows,
+);
 
 describe.each(applicable)('$name', ({ shared, thread, other }) => {
   it('a restart of all instances in place keeps the data and the history', async () => {

@@ -6,13 +6,13 @@ import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
-import { isLong } from '../../support/tier.js';
+import { isExhaustive, isLong } from '../../support/tier.js';
 import { launch, start } from '../support/programs.js';
 import type { RunningProgram } from '../support/programs.js';
 import { residentMiB } from '../support/wiped.js';
 
 /** How long the reader stalls, in seconds. */
-const seconds = isLong ? 100 : 1;
+const seconds = isExhaustive ? 100 : isLong ? 15 : 1;
 const maxGrowthMiB = 50;
 
 let directory: string;

@@ -2,83 +2,87 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { modes } from '../../support/modes.js';
-import { isLong } from '../../support/tier.js';
+import { isLong, swept } from '../../support/tier.js';
 import { discover, expectNoDuplicateRun, expectNoLostIncrement, Platform, readCounter } from '../support/platform.js';
 import type { Instance } from '../support/platform.js';
 
 const stop = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.stop()));
 const isVoter = ({ id, status }: Instance): boolean => status!.voters.includes(id!);
 
-test.for(modes)('jobs and locks survive deploys (thread: $thread)', { timeout: 900_000 }, async (mode, context) => {
-  const platform = await Platform.create(context);
-  const { instances } = platform;
-  const start = (count: number) =>
-    Promise.all(Array.from({ length: count }, () => platform.start({ ...mode, discover, ephemeral: true })));
-  const votersFirst = (): Instance[] => instances.toSorted((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
-  const killed: string[] = [];
-  const report: string[] = [];
-  let checkedUntil = 0;
+test.for(swept(modes.toReversed()))(
+  'jobs and locks survive deploys (thread: $thread)',
+  { timeout: 900_000 },
+  async (mode, context) => {
+    const platform = await Platform.create(context);
+    const { instances } = platform;
+    const start = (count: number) =>
+      Promise.all(Array.from({ length: count }, () => platform.start({ ...mode, discover, ephemeral: true })));
+    const votersFirst = (): Instance[] => instances.toSorted((a, b) => Number(isVoter(b)) - Number(isVoter(a)));
+    const killed: string[] = [];
+    const report: string[] = [];
+    let checkedUntil = 0;
 
-  async function phase(name: string, action: () => Promise<unknown>): Promise<void> {
-    const from = Date.now();
-    platform.note(name);
-    await action();
-    await platform.settle();
-    const seconds = ((Date.now() - from) / 1000).toFixed(1);
-    // Let the job run in this state.
-    if (isLong) await sleep(2000);
-    report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
-    const problems = platform
-      .problems(checkedUntil)
-      .filter(({ level }) => level === 'error' || killed.length === 0)
-      // An ephemeral cluster warns when it forms, which it must do only once.
-      .filter(({ event }) => event !== 'cluster_formed' || checkedUntil > 0);
-    checkedUntil = Date.now();
-    expect.soft(problems, name).toEqual([]);
-  }
+    async function phase(name: string, action: () => Promise<unknown>): Promise<void> {
+      const from = Date.now();
+      platform.note(name);
+      await action();
+      await platform.settle();
+      const seconds = ((Date.now() - from) / 1000).toFixed(1);
+      // Let the job run in this state.
+      if (isLong) await sleep(2000);
+      report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
+      const problems = platform
+        .problems(checkedUntil)
+        .filter(({ level }) => level === 'error' || killed.length === 0)
+        // An ephemeral cluster warns when it forms, which it must do only once.
+        .filter(({ event }) => event !== 'cluster_formed' || checkedUntil > 0);
+      checkedUntil = Date.now();
+      expect.soft(problems, name).toEqual([]);
+    }
 
-  await phase('start three at once', () => start(3));
-  // This client stays idle while every address changes.
-  const kv = await platform.connect();
-  await kv.set('kept', 'yes');
+    await phase('start three at once', () => start(3));
+    // This client stays idle while every address changes.
+    const kv = await platform.connect();
+    await kv.set('kept', 'yes');
 
-  if (isLong) {
-    await phase('surge rolling deploy', async () => {
-      for (const old of instances.slice()) {
+    if (isLong) {
+      await phase('surge rolling deploy', async () => {
+        for (const old of instances.slice()) {
+          await start(1);
+          await old.stop();
+        }
+      });
+      await phase('3 to 10', () => start(7));
+      await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
+    }
+    await phase('blue-green', async () => {
+      const blue = instances.slice();
+      await start(3);
+      await stop(blue);
+    });
+    if (isLong) {
+      await phase('3 to 2', () => instances[0]!.stop());
+      await phase('2 to 1', () => votersFirst()[0]!.stop());
+      await phase('1 to 3', () => start(2));
+    }
+    for (let kill = 1; kill <= (isLong ? 3 : 1); kill++) {
+      await phase(`kill ${kill} and replace`, async () => {
+        killed.push(instances[0]!.host);
+        await instances[0]!.stop('SIGKILL');
         await start(1);
-        await old.stop();
-      }
-    });
-    await phase('3 to 10', () => start(7));
-    await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
-  }
-  await phase('blue-green', async () => {
-    const blue = instances.slice();
-    await start(3);
-    await stop(blue);
-  });
-  if (isLong) {
-    await phase('3 to 2', () => instances[0]!.stop());
-    await phase('2 to 1', () => votersFirst()[0]!.stop());
-    await phase('1 to 3', () => start(2));
-  }
-  for (let kill = 1; kill <= (isLong ? 3 : 1); kill++) {
-    await phase(`kill ${kill} and replace`, async () => {
-      killed.push(instances[0]!.host);
-      await instances[0]!.stop('SIGKILL');
-      await start(1);
-    });
-  }
+      });
+    }
 
-  const endedAt = Date.now();
-  await platform.jobsHaveRun();
-  await expect.poll(() => platform.events('incremented').at(-1)?.at).toBeGreaterThan(endedAt);
-  const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
-  expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);
-  expect(await kv.get('kept')).toBeDefined();
-  await stop(instances.slice());
+    const endedAt = Date.now();
+    await platform.jobsHaveRun();
+    await expect.poll(() => platform.events('incremented').at(-1)?.at).toBeGreaterThan(endedAt);
+    const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
+    expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);
+    expect(await kv.get('kept')).toBeDefined();
+    await stop(instances.slice());
 
-  expectNoDuplicateRun(platform, killed);
-  expectNoLostIncrement(platform, killed.length);
-  console.log([...report, `${platform.events('run').length} runs, ${acknowledged} increments`].join('\n'));
-});
+    expectNoDuplicateRun(platform, killed);
+    expectNoLostIncrement(platform, killed.length);
+    console.log([...report, `${platform.events('run').length} runs, ${acknowledged} increments`].join('\n'));
+  },
+);

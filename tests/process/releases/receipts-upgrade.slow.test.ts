@@ -3,20 +3,20 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { builtRelease } from '../../support/releases.js';
-import { isExhaustive, isLong, variants } from '../../support/tier.js';
+import { isLong, shareOf, variants } from '../../support/tier.js';
 import { dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { AppRelease, Id } from '../support/ledger-cluster.js';
 
 /** The last release without receipts. It rejects the field `stopIfResultsDiffer`. */
 const commit = '3c39d89d';
 const current: AppRelease = { application: 'tablesWithFees', version: 1, fields: { stopIfResultsDiffer: true } };
+const apis = ['startNode', 'joinCluster'] as const;
 /** Each restart costs a process, so the gate deploys to one member only. */
 const deployed = isLong ? ids : ids.slice(0, 1);
 
-describe.for(variants(['startNode', 'joinCluster'] as const))('%s', (api) => {
+describe.for(variants(apis))('%s', (api) => {
   // A clean stop takes a snapshot. After SIGKILL, one release replays what the other has written.
-  const ends = api === 'startNode' ? (['kill', 'stop'] as const) : (['stop', 'kill'] as const);
-  it.for(isExhaustive ? ends : ends.slice(0, 1))(
+  it.for(shareOf(api, apis, ['kill', 'stop']))(
     `tables report no difference during an upgrade from ${commit} and a rollback, with %s`,
     async (end, { skip }) => {
       skip(!knowsCommit(commit), `this clone does not contain commit ${commit}`);

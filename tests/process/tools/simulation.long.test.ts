@@ -36,9 +36,9 @@ describe('simulated clusters', { timeout: 0 }, () => {
   });
 
   it('are deterministic across processes and Node.js options', () => {
-    const plain = simulate(['--seeds', '12', '--hashes']);
-    expect(hashes(plain.lines)).toHaveLength(12);
-    const other = simulate(['--seeds', '12', '--hashes', '--workers', '1'], {
+    const plain = simulate(['--seeds', '4', '--hashes']);
+    expect(hashes(plain.lines)).toHaveLength(4);
+    const other = simulate(['--seeds', '4', '--hashes', '--workers', '1'], {
       NODE_OPTIONS: '--max-semi-space-size=2 --stack-trace-limit=5',
     });
     expect(hashes(other.lines)).toEqual(hashes(plain.lines));

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { shareOf } from '../../support/tier.js';
 import { apis, dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { Api, AppRelease } from '../support/ledger-cluster.js';
 
@@ -29,21 +30,24 @@ const waysToStop: Record<string, (cluster: LedgerCluster) => Promise<void>> = {
 };
 
 describe.for(apis)('%s', (api) => {
-  it.for(Object.keys(waysToStop))('a faulty migration stops the deploy at its first member %s', async (way) => {
-    const cluster = await startCluster(api);
-    await waysToStop[way]!(cluster);
-    // A supervisor restarts the process, and the second attempt must not get further than the first.
-    for (let attempt = 0; attempt < 2; attempt++) {
-      await expect(cluster.start('1', { ...fixed, fault: 'always' })).rejects.toThrow(versionKeyAndCause);
-      await cluster.waitForWrites();
-    }
+  it.for(shareOf(api, apis, Object.keys(waysToStop)))(
+    'a faulty migration stops the deploy at its first member %s',
+    async (way) => {
+      const cluster = await startCluster(api);
+      await waysToStop[way]!(cluster);
+      // A supervisor restarts the process, and the second attempt must not get further than the first.
+      for (let attempt = 0; attempt < 2; attempt++) {
+        await expect(cluster.start('1', { ...fixed, fault: 'always' })).rejects.toThrow(versionKeyAndCause);
+        await cluster.waitForWrites();
+      }
 
-    await cluster.start('1', released);
-    for (const id of ids) await cluster.replace(id, fixed);
-    await cluster.waitForVersion(1);
-    await cluster.verify();
-    expect(cluster.failedWrites).toEqual([]);
-  });
+      await cluster.start('1', released);
+      for (const id of ids) await cluster.replace(id, fixed);
+      await cluster.waitForVersion(1);
+      await cluster.verify();
+      expect(cluster.failedWrites).toEqual([]);
+    },
+  );
 
   it('a migration that fails only after the switch loses nothing once a fixed release starts', async () => {
     const cluster = await startCluster(api);

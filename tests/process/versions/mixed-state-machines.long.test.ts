@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { builtRelease } from '../../support/releases.js';
+import { shareOf } from '../../support/tier.js';
 import { apis, dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { AppRelease, Id } from '../support/ledger-cluster.js';
 
@@ -16,7 +17,7 @@ beforeEach((context) => {
 });
 
 describe.for(apis)('%s', (api) => {
-  it.for(['objectsWithFees', 'stateWithFees'] as const)(
+  it.for(shareOf(api, apis, ['objectsWithFees', 'stateWithFees']))(
     `%s: replicas agree on an alarm that throws, during an upgrade from ${commit} and a rollback`,
     async (application) => {
       const current: AppRelease = { application, version: 1 };
@@ -47,7 +48,7 @@ describe.for(apis)('%s', (api) => {
     },
   );
 
-  it.for(['objectsWithFees', 'tablesWithFees'] as const)(
+  it.for(shareOf(api, apis, ['tablesWithFees', 'objectsWithFees']))(
     `%s: replicas agree on failing alarms and rejected commands, during an upgrade from ${laterCommit} and a rollback`,
     async (application) => {
       const current: AppRelease = { application, version: 1 };
@@ -82,7 +83,7 @@ describe.for(apis)('%s', (api) => {
     },
   );
 
-  it.for(['leader', 'follower'])(`switches versions with a %s on ${commit}`, async (role) => {
+  it.for(shareOf(api, apis, ['leader', 'follower']))(`switches versions with a %s on ${commit}`, async (role) => {
     const checkout = await builtRelease(commit);
     const cluster = await LedgerCluster.start(api, { application: 'ledger', version: 0, checkout });
     const leader = role === 'leader' ? '1' : '2';

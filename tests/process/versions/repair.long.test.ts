@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
+import { shareOf } from '../../support/tier.js';
 import { ServerCluster } from '../support/cluster.js';
 import { repairUnderWrites, startFeeCluster } from '../support/fee-cluster.js';
 import type { FeeMode } from '../support/fee-cluster.js';
@@ -21,7 +22,7 @@ async function expectNoCheck(peers: readonly string[]): Promise<void> {
   expect([code, stdout]).toEqual([0, expect.not.stringContaining('lastCheck')]);
 }
 
-describe.each<[string, Omit<FeeMode, 'machine'>]>([
+const modes: [string, Omit<FeeMode, 'machine'>][] = [
   ['plain', {}],
   ['thread', { thread: true }],
   ['shared', { shared: true }],
@@ -29,8 +30,11 @@ describe.each<[string, Omit<FeeMode, 'machine'>]>([
   ['discover', { discover: true }],
   ['discover, in memory', { discover: true, ephemeral: true, inMemory: true }],
   ['discover, scratch directory', { discover: true, ephemeral: true }],
-])('joinCluster (%s)', { timeout }, (_, mode) => {
-  test.concurrent.for(['defineStateMachine', 'defineObjects'] as const)(
+];
+const names = modes.map(([name]) => name);
+
+describe.each(modes)('joinCluster (%s)', { timeout }, (name, mode) => {
+  test.concurrent.for(shareOf(name, names, ['defineStateMachine', 'defineObjects']))(
     'detects and repairs a difference in %s under writes',
     (machine, context) => repairUnderWrites({ ...mode, machine }, context),
   );

@@ -16,7 +16,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { memoryRoot } from '../../../../tests/support/memory-directory.js';
 import { certify } from '../../../../tests/support/pki.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
-import { isLong } from '../../../../tests/support/tier.js';
+import { seed } from '../../../../tests/support/seed.js';
+import { isExhaustive, isLong } from '../../../../tests/support/tier.js';
 import { forever } from './support.js';
 import { definitions } from './versions-machines.mjs';
 
@@ -74,9 +75,14 @@ const allModes = {
   'shared, wrapper': { form: 'wrapper', options: { shared: true } },
 } satisfies Record<string, Mode>;
 
-/** Returns the first mode, and in the long tier all that `applies` accepts. */
+let rotation = seed;
+
+/** Returns the first mode. The long tier adds a third of those that `applies` accepts, and another third in the next case. */
 function modes(first: keyof typeof allModes, applies = (_mode: Mode): boolean => true): [string, Mode][] {
-  return Object.entries<Mode>(allModes).filter(([name, mode]) => name === first || (isLong && applies(mode)));
+  const offset = rotation++;
+  return Object.entries<Mode>(allModes)
+    .filter(([name, mode]) => name === first || (isLong && applies(mode)))
+    .filter(([name], at) => name === first || isExhaustive || (at + offset) % 3 === 0);
 }
 
 const patient = { timeoutMs: 60_000 };

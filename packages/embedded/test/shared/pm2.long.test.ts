@@ -5,13 +5,13 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
 import { modes } from '../../../../tests/support/modes.js';
-import { isLong } from '../../../../tests/support/tier.js';
+import { isLong, swept } from '../../../../tests/support/tier.js';
 import { temporaryDirectory } from '../support.js';
 import { Events, workerFile } from './events.js';
 
 const version = '7.0.4';
 
-it.for(modes)(
+it.for(swept(modes))(
   'four pm2 workers survive reload, scale, restart and kill -9 of the host (thread: $thread)',
   { timeout: 900_000 },
   async (mode, { skip }) => {

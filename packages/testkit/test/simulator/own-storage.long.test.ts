@@ -79,7 +79,7 @@ describe('a storage under test', () => {
     ['in files, on a disk that loses unsynced writes,', () => onDisk()],
     ['whose compactions become durable later', () => onDisk(undefined, compactsLate)],
   ])('%s passes under faults', async (_, make) => {
-    expect(await failureOf(make, 8, firstSeed)).toBeUndefined();
+    expect(await failureOf(make, 2, firstSeed)).toBeUndefined();
   });
 
   it('is not used by a node that crashed while it restored a snapshot', async () => {

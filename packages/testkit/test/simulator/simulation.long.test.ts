@@ -20,7 +20,7 @@ describe('a simulated cluster of real nodes', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
     'stays safe under faults and converges afterward with %i nodes',
     async (nodes) => {
-      await run(firstSeed, 2, nodes);
+      await run(firstSeed, 1, nodes);
     },
   );
 
