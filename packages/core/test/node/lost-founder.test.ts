@@ -246,6 +246,20 @@ describe('founders with imported on-disk state', () => {
     expect(commandsOf('1')).toEqual(['old', 'new']);
   });
 
+  it('take no snapshot before their term is durable, even if the application asks for one', async () => {
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: defaults });
+    await start('1', on(imported()));
+    const { node, storage } = cluster.member('1');
+    storage.hold();
+    await cluster.clock.until(() => node.status().term === 1, 'the node begins to found the cluster');
+    const early = watch(node.snapshot());
+    await cluster.clock.advance(100);
+    storage.release();
+    await write('1', 'new');
+    expect(String(early.error)).toContain('no entries have been applied yet');
+    expect(commandsOf('1')).toEqual(['old', 'new']);
+  });
+
   it('form the cluster and warn if the state machine cannot take snapshots', async () => {
     const snapshot = (): never => {
       throw new Error('not implemented');
