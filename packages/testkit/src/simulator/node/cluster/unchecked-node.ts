@@ -45,6 +45,8 @@ export function uncheckedNode(
     ...profile.node,
     clock: process,
     random: rng.fork().random,
+    // Without a logger, a node prints its warnings about the state machine, which would flood the report.
+    logger() {},
   });
   return { node, machine, process, transport };
 }
