@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { isLong, variants } from '../support/tier.js';
 import { outages } from './deployment/scenarios/outages.js';
 import { simulateDeployment } from './deployment/simulation.js';
+import type { Scenario } from './deployment/world.js';
 import { failureOf, scenarioNames } from './deployment-cases.js';
 
 const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
@@ -42,6 +43,36 @@ describe('a deployment keeps its guarantees', () => {
 
 test('a permanent instance does not form a second cluster while the founders of the first are silent', async () => {
   expect(await failureOf('competingFormations', 2, { instances: 3, voters: 3, storage: 'directory' })).toBeUndefined();
+});
+
+test('voters that restart just after the survivors have agreed to heal join the healed cluster', async () => {
+  const script: Scenario = async (world) => {
+    await world.growTo(3);
+    world.excuse(Infinity);
+    const survivor = world.leader!;
+    const victims = world.voters.filter((voter) => voter !== survivor);
+    const oldUuid = survivor.status!.clusterUuid;
+    for (const victim of victims) victim.crash();
+    world.clusters.allowed++;
+    for (const { address } of victims) world.start({ address });
+    await new Promise<void>((resolve) => (world.onLogged = (event) => event === 'cluster_forming' && resolve()));
+    const returned = victims.map((victim) => world.restart(victim, world.newAddress(), true));
+    world.onLogged = (_, { id, status, view }) =>
+      world.check(view.role !== 'leader' || status?.clusterUuid !== oldUuid, () => `${id} leads the old cluster`);
+    await world.serving(world.bounds.healMs);
+    await world.settle();
+    expect(survivor.events).toContain('cluster_healed');
+    for (const { events } of returned) expect(events).toContain('cluster_replaced');
+  };
+  const fixed = {
+    family: 'scratch',
+    platform: 'exact',
+    storage: 'scratch',
+    app: 'plain',
+    voters: 3,
+    roundTripMs: 20,
+  } as const;
+  expect((await simulateDeployment({ seed: 1, nodes: 3 }, fixed, script)).failure).toBeUndefined();
 });
 
 test('members with named commands run automatic checks, and stop with a snapshot', async () => {

@@ -12,6 +12,7 @@ export interface Replica extends Host {
   readonly id: NodeId;
   readonly options: { readonly disk: NodeDisk; readonly isForeign?: boolean };
   readonly state: 'starting' | 'ready' | 'stopping' | 'down';
+  readonly startedAt: number;
   readonly leaves: boolean;
   readonly view: Pick<NodeStatus, 'role' | 'term' | 'leaderId'>;
   readonly knowsLeaderSince: number;

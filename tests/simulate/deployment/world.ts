@@ -128,7 +128,10 @@ export class World {
     if (event === 'version_switched' && this.isInFault) this.count('switchesAppliedInFaults');
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
-    if (event === 'cluster_forming') this.data.recordCopies(instance);
+    if (event === 'cluster_forming') {
+      this.clusters.recordAgreement(instance);
+      this.data.recordCopies(instance);
+    }
     this.onLogged?.(event, instance);
   }
 

@@ -3,6 +3,8 @@ import type { Replica, Scene } from '../scene.js';
 
 /** The minimum time as a learner before a promotion, in milliseconds. */
 const MIN_LEARNING_MS = 1000;
+/** The time that a process needs to open its storage and finish its first lookup, in milliseconds. */
+const STARTUP_MS = 75;
 
 /** Checks every new cluster, and every membership change of a leader. */
 export class Clusters {
@@ -19,9 +21,15 @@ export class Clusters {
   readonly #clusters = new Map<string, Membership>();
   readonly #memberships = new Map<Replica, Membership>();
   readonly #learnerSince = new Map<NodeId, number>();
+  /** When each instance last agreed to form or heal a cluster. */
+  readonly #agreedAt = new Map<Replica, number>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
+  }
+
+  recordAgreement(founder: Replica): void {
+    this.#agreedAt.set(founder, this.#scene.agenda.now);
   }
 
   membershipChanged(instance: Replica, next: Membership): void {
@@ -43,13 +51,23 @@ export class Clusters {
     this.givenUp = [];
   }
 
-  #checkFormation({ id }: Replica, { index }: Membership): void {
+  #checkFormation(founder: Replica, { index }: Membership): void {
     const scene = this.#scene;
-    const survivors = scene.running.filter((one) => !this.givenUp.includes(one));
+    const survivors = scene.running.filter((one) => !this.givenUp.includes(one) && !this.#isTooLate(one, founder));
     const hasRival = [...this.#clusters].some(([uuid, last]) => couldWork(survivors, uuid, last));
-    scene.check(this.allowed-- > 0 && !hasRival, () => `${id} has formed a second cluster`);
+    scene.check(this.allowed-- > 0 && !hasRival, () => `${founder.id} has formed a second cluster`);
     scene.data.continueFrom(survivors);
     this.latest = { at: scene.agenda.now, index, isFirst: this.#clusters.size === 0 };
+  }
+
+  /**
+   * Whether `instance` started too late for its first report to reach `founder` before that agreed to the new cluster.
+   * It then counts as still down, like one that starts after the formation, unless it has already found a leader.
+   */
+  #isTooLate({ startedAt, view }: Replica, founder: Replica): boolean {
+    // Connecting, the handshake and the request take up to three round trips.
+    const reportedAt = startedAt + STARTUP_MS + 3 * this.#scene.profile.roundTripMs;
+    return view.leaderId === undefined && reportedAt > (this.#agreedAt.get(founder) ?? Infinity);
   }
 
   #checkChange(before: Membership, next: Membership): void {
