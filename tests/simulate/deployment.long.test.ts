@@ -39,6 +39,7 @@ describe('a deployment keeps its guarantees', () => {
   test.each([
     ['instances that have left restart during a deploy', 246],
     ['a replacement restarts at the former address of the only voter', 949],
+    ['a majority restarts while every seed is down', 824_214_727],
   ])('with scratch directories when %s (seed %i)', async (_, seed) => {
     expect((await simulateDeployment({ seed }, { storage: 'scratch' })).failure).toBeUndefined();
   });

@@ -1,3 +1,4 @@
+import type { Address } from '@raft/core';
 import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
 import type { Instance } from '../instance.js';
@@ -50,6 +51,15 @@ async function crashLoop(world: World, rng: Rng): Promise<void> {
   await Promise.all(world.running.map(loop));
 }
 
+/**
+ * Whether restarted instances must suspect a later cluster at the seeds, and so may not lead. It takes `bootstrapExpect`
+ * addresses that are down, which is every seed, and one of them must not be a member's.
+ */
+function waitsForSeeds({ discovery: { seeds = [] }, ephemeral, running }: World, members: readonly Address[]): boolean {
+  const areDown = running.every(({ address }) => !seeds.includes(address));
+  return ephemeral && areDown && seeds.some((seed) => !members.includes(seed));
+}
+
 /** Permanent members do not heal, so these scenarios become crashes at any step of a restart. */
 const healing =
   (scenario: Scenario): Scenario =>
@@ -95,7 +105,7 @@ export const scratch: Readonly<Record<string, Scenario>> = {
     await Promise.all(old.map((one) => world.sleep(rng.spread(1, 500)).then(() => stop(one))));
     // A learner may have replaced a voter in the meantime.
     const [latest] = old.map(({ status }) => status!.membership).toSorted((a, b) => b.index - a.index);
-    const { voters } = latest!;
+    const { addresses, voters } = latest!;
     must(
       voters.length >= membership.voters.length,
       () => `stopping all instances left only the voters ${voters.join()}`,
@@ -105,7 +115,8 @@ export const scratch: Readonly<Record<string, Scenario>> = {
       .slice(0, Math.floor(voters.length / 2) + 1);
     for (const group of [majority, except(old, majority)]) {
       for (const instance of group) world.restart(instance, instance.address, true);
-      await world.serving(world.bounds.healMs);
+      if (group === majority && waitsForSeeds(world, Object.values(addresses))) await world.sleep(5000);
+      else await world.serving(world.bounds.healMs);
     }
   },
 
