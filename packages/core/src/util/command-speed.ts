@@ -2,12 +2,15 @@
 export const PERIOD_MS = 500;
 /** A period includes the results that follow its last one this closely, because they belong to the same batch. */
 const BATCH_MS = 50;
+/** A period that lasts this many times as long as the previous one includes a pause, such as an outage. */
+const PAUSE_FACTOR = 4;
 
 class Period {
   startedAt: number;
   /** The position of the last result before the period. */
   readonly done: number;
   endsAt: number = Number.POSITIVE_INFINITY;
+  elapsedMs = 0;
   /** The longest time from a call to its result. */
   latencyMs = 0;
   /** The time per command, or 0 if the period showed no queue. */
@@ -34,7 +37,8 @@ export class CommandSpeed {
   #period = new Period(0, 0);
   #previous = this.#period;
   #commandMs = 0;
-  #hasQueue = false;
+  #queueMs = 0;
+  #pauseEndedAt: number = Number.NEGATIVE_INFINITY;
   #lowestLatencyMs: number = Number.POSITIVE_INFINITY;
 
   /** The number of commands that may still have to run. */
@@ -48,10 +52,13 @@ export class CommandSpeed {
     return this.#commandMs;
   }
 
-  /** Whether the last two periods have both shown a queue. Unlike `commandMs`, this does not depend on `isOverloaded`. */
-  hasQueue(now: number): boolean {
+  /**
+   * The latency that the last two periods have both reached, or 0 unless both have shown a queue. The results that follow a pause
+   * are late even without a queue, so only the time since the pause counts. This does not depend on `isOverloaded`.
+   */
+  queueMs(now: number): number {
     this.#endPeriod(now);
-    return this.#hasQueue;
+    return this.#queueMs;
   }
 
   /** Returns the position of the first command, from 1. */
@@ -70,7 +77,7 @@ export class CommandSpeed {
     this.#done = this.#started;
     this.#previous = this.#period = new Period(now, this.#done);
     this.#commandMs = 0;
-    this.#hasQueue = false;
+    this.#queueMs = 0;
     this.#lowestLatencyMs = Number.POSITIVE_INFINITY;
   }
 
@@ -93,7 +100,10 @@ export class CommandSpeed {
     const isGrowing = period.latencyMs > Math.max(PERIOD_MS, this.#previous.latencyMs + elapsedMs / 20);
     const hasGrown = period.latencyMs > PERIOD_MS + 2 * this.#lowestLatencyMs;
     period.showsQueue = isGrowing || hasGrown;
-    this.#hasQueue = period.showsQueue && this.#previous.showsQueue;
+    if (elapsedMs > PAUSE_FACTOR * Math.max(PERIOD_MS, this.#previous.elapsedMs)) this.#pauseEndedAt = this.#doneAt;
+    period.elapsedMs = elapsedMs;
+    const queueMs = Math.min(period.latencyMs, this.#previous.latencyMs, this.#doneAt - this.#pauseEndedAt);
+    this.#queueMs = period.showsQueue && this.#previous.showsQueue ? queueMs : 0;
     if (period.showsQueue || this.isOverloaded) period.commandMs = elapsedMs / Math.max(1, this.#done - period.done);
     this.#commandMs = Math.min(period.commandMs, this.#previous.commandMs);
     this.#previous = period;
