@@ -41,3 +41,25 @@ it.each([
   await cluster.advance(300);
   expect([call.code, connection.warnings]).toEqual([code, warnings]);
 });
+
+it('releases a lock after its earlier writes, while the client refuses new writes because of an overload', async () => {
+  const cluster = await virtualCluster();
+  const connection = cluster.connect({ timeoutMs: 1000 });
+  const { client } = connection;
+  const lock = await cluster.run(client.lock('l'));
+  connection.refusal = { code: 'RAFT_OVERLOADED', message: 'overloaded' };
+  connection.isRefused = () => true;
+  watch(client.set('late', ''));
+  await cluster.advance(800);
+  const earlier = Array.from({ length: 40 }, (_, n) => watch(client.set(`earlier/${n}`, '')));
+  await cluster.advance(210);
+
+  const refused = watch(client.set('refused', ''));
+  const released = lock.release();
+  connection.isRefused = () => false;
+  await cluster.run(released);
+  expect(earlier.filter(({ settled }) => !settled).length).toBe(0);
+  expect(await cluster.leases()).toEqual([]);
+  await cluster.advance(50);
+  expect(refused.code).toBe('RAFT_OVERLOADED');
+});

@@ -17,8 +17,9 @@ export interface TestClient {
   onSend: (request: kvV1.Request) => void;
   /** Responses to the requests that this selects are lost. */
   losesResponse: (request: kvV1.Request) => boolean;
-  /** The requests that this selects are refused as by a full store. */
+  /** The requests that this selects are refused with `refusal`, by default as by a full store. */
   isRefused: (request: kvV1.Request) => boolean;
+  refusal: { code: string; message: string };
   /** Added to the client's clock readings without firing timers, as after a blocked event loop. */
   blockedMs: number;
   setConnected(isConnected: boolean): void;
@@ -97,8 +98,7 @@ export async function virtualCluster(
           const decoded = kvV1.Request.decode(payload);
           result.sent.push(decoded);
           result.onSend(decoded);
-          if (result.isRefused(decoded))
-            return kvV1.Response.encode({ error: { code: 'RAFT_MEMORY_FULL', message: 'full' } }).finish();
+          if (result.isRefused(decoded)) return kvV1.Response.encode({ error: result.refusal }).finish();
           const response = await request(payload, requestOptions);
           if (kvV1.Response.decode(response).error || !result.losesResponse(decoded)) return response;
           throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
@@ -112,6 +112,7 @@ export async function virtualCluster(
       onSend: () => {},
       losesResponse: () => false,
       isRefused: () => false,
+      refusal: { code: 'RAFT_MEMORY_FULL', message: 'full' },
       blockedMs: 0,
       client: new KvClient({
         peers: members,

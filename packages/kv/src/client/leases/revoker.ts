@@ -28,7 +28,12 @@ export class Revoker {
     if (lease.endReason === undefined) lease.end(new LeaseLostError(`lease ${lease.id} was revoked`));
     let revocation = this.#revocations.get(lease);
     if (revocation === undefined) {
-      const request = { ...revokeRequest(lease.id, lease.history), attemptMs: attemptMsFor(lease.ttlMs) };
+      // A refused release would keep the lock from its waiters for a whole TTL.
+      const request = {
+        ...revokeRequest(lease.id, lease.history),
+        attemptMs: attemptMsFor(lease.ttlMs),
+        isNeverShed: true,
+      };
       revocation = this.#dispatcher.call(request, {}, 'own').then(
         ({ existed }) => existed,
         (error: unknown) => {
