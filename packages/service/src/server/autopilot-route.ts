@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from '@raft/core';
+import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import { membershipControlOf } from '@raft/core/internal';
 import type { ServiceContext } from './context.js';
 import type { Route } from './route.js';
@@ -13,8 +13,10 @@ export function autopilotRoute({ node }: ServiceContext): Route {
     isUrgent: true,
     perform(body, { caller }) {
       const manager = membershipControlOf(node)?.manager;
-      if (manager === undefined) throw new InvalidArgumentError('it is not running with discovery');
-      return manager.respond(body, caller?.nodeId ?? '');
+      if (manager !== undefined) return manager.respond(body, caller?.nodeId ?? '');
+      // A stopped node has no autopilot either. A leaving voter that took it for one with fixed peers would give up.
+      if (node.status().state === 'stopped') throw new NodeStoppedError('the node is stopped');
+      throw new InvalidArgumentError('it is not running with discovery');
     },
     encode: (response) => response as Uint8Array,
   };
