@@ -11,6 +11,8 @@ export type { HistogramCounts, Instruments, MachineMetric } from './observe/inst
 export { clusterTables, clusterVersion } from './observe/cluster-version.js';
 export { describeMembers } from './observe/members.js';
 export type { LeaderContacts, MemberReport } from './observe/members.js';
+export { unreadyMembers } from './observe/member-readiness.js';
+export type { ReadinessBaseline, UnreadyMember } from './observe/member-readiness.js';
 export { newClusterUuid, newUuid } from './consensus/extensions/uuid.js';
 export { decodeReceipt, isReceipt } from './node/receipts/format.js';
 export { deepEqual } from './serializer/deep-equal.js';

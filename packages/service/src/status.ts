@@ -17,7 +17,10 @@ export interface ServerStatus {
   readonly snapshotIndex: LogIndex;
   readonly membership: NodeStatus['membership'];
   /** The leader's view of its followers; empty on other nodes. */
-  readonly peers: readonly Pick<PeerStatus, 'id' | 'matchIndex' | 'nextIndex' | 'state' | 'lastContactMs'>[];
+  readonly peers: readonly Pick<
+    PeerStatus,
+    'id' | 'matchIndex' | 'nextIndex' | 'state' | 'lastContactMs' | 'responsive' | 'awaitsReadmission'
+  >[];
   /** Version of the server's software. */
   readonly version: string;
   /** The disk is full: the node accepts no entries. */
@@ -42,6 +45,12 @@ export interface ServerStatus {
   readonly sent?: readonly { readonly to: NodeId; readonly kind: string; readonly count: number }[] | undefined;
   /** The node was removed from the cluster. */
   readonly removed: boolean;
+  /** The node is a voter that has lost its storage, and its vote does not count again yet. Earlier releases omit it. */
+  readonly awaitsReadmission?: boolean | undefined;
+  /** The `storeId` that the membership records for each member. Earlier releases omit it. */
+  readonly stores?: NodeStatus['stores'] | undefined;
+  /** On the leader: the members that are connected at another address than the one in the membership, if any. */
+  readonly reachedAt?: NodeStatus['reachedAt'];
   /** The memory limit of the server's store in bytes, or undefined if the server does not report it. */
   readonly memoryLimitBytes?: number | undefined;
   /** The URL at which the server serves etcd clients, if it does. */

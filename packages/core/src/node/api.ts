@@ -470,6 +470,11 @@ export interface NodeStatus {
   readonly removed: boolean;
   /** Whether this node is a voter that has lost its storage, and whose vote does not count again yet. */
   readonly awaitsReadmission?: boolean | undefined;
+  /**
+   * On the leader: the members, including itself, that are connected at another address than the one in the membership.
+   * Absent if there are none. The leader soon records such an address, unless the recorded one still works too.
+   */
+  readonly reachedAt?: Readonly<Record<NodeId, Address>> | undefined;
   /** The other members as the leader sees them; empty on other nodes. */
   readonly peers: readonly PeerStatus[];
   /** The state of automatic membership. Absent unless the node was started with discovery. */
@@ -560,6 +565,13 @@ export interface PeerStatus {
   readonly commandVersion?: number | undefined;
   /** Milliseconds since the peer last responded; undefined until it has responded to this leader. */
   readonly lastContactMs?: number | undefined;
+  /**
+   * Whether the peer has responded since its connection last closed, and within the maximum election timeout unless the
+   * group is quiescent. While this is false, `matchIndex` may describe a disk that the peer no longer has.
+   */
+  readonly responsive?: boolean | undefined;
+  /** Whether the peer is a voter that has lost its storage, and whose vote does not count again yet. */
+  readonly awaitsReadmission?: boolean | undefined;
 }
 
 export interface NodeEvents {

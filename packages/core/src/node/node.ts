@@ -607,6 +607,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       options: this.#options,
       restored: this.#restored,
       raft: this.#driver?.raft,
+      transport: this.#transport,
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
       checks: this.#driver?.admin,

@@ -2,7 +2,8 @@ import { emptyConfiguration } from '../consensus/configuration.js';
 import type { Raft } from '../consensus/raft.js';
 import { latestTerms } from '../observe/latest-terms.js';
 import type { Restored } from '../storage.js';
-import type { LogIndex, NodeId } from '../types.js';
+import type { Transport } from '../transport.js';
+import type { Address, LogIndex, NodeId } from '../types.js';
 import type { Membership, NodeStatus, PeerStatus, Role } from './api.js';
 import type { Incidents } from './incidents.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
@@ -14,6 +15,7 @@ interface Source {
   readonly options: ResolvedOptions;
   readonly restored: Restored | undefined;
   readonly raft: Raft | undefined;
+  readonly transport: Transport;
   readonly appliedIndex: LogIndex;
   readonly snapshots: Snapshots | undefined;
   readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
@@ -28,6 +30,7 @@ export function statusOf(source: Source): NodeStatus {
   const { id, options, restored, raft, appliedIndex, snapshots, switcher, resultsDiffer, incidents, isRunning } =
     source;
   const { lastCheck, autoCheckError } = source.checks ?? {};
+  const reachedAt = isRunning && raft?.role === 'leader' ? otherAddresses(raft, source.transport) : [];
   return {
     id,
     clusterId: options.clusterId,
@@ -59,7 +62,8 @@ export function statusOf(source: Source): NodeStatus {
     diskFull: incidents.isDiskFull,
     removed: incidents.isRemoved,
     awaitsReadmission: raft !== undefined && (options.readmitWiped ? raft.awaitsReadmission : raft.hasLostVote),
-    peers: isRunning ? peersOf(raft, snapshots, options.clock.now()) : [],
+    ...(reachedAt.length > 0 && { reachedAt: Object.fromEntries(reachedAt) }),
+    peers: isRunning && raft !== undefined ? peersOf(raft, snapshots, options) : [],
   };
 }
 
@@ -73,21 +77,27 @@ export function roleOf(raft: Raft | undefined, id: NodeId): Role {
   return raft.role === 'follower' && raft.configuration.learners.includes(id) ? 'learner' : raft.role;
 }
 
-function peersOf(raft: Raft | undefined, snapshots: Snapshots | undefined, now: number): PeerStatus[] {
-  return [...(raft?.progress ?? [])].map(
-    ([
-      id,
-      { matchIndex, nextIndex, state, inflightMessages, inflightBytes, commandVersion, hasAnswered, contactAt },
-    ]) => ({
-      id,
-      matchIndex,
-      nextIndex,
-      state,
-      inflightMessages,
-      inflightBytes,
-      snapshotBytes: snapshots?.sentBytes(id),
-      commandVersion,
-      lastContactMs: hasAnswered ? Math.max(0, Math.round(now - contactAt)) : undefined,
-    }),
-  );
+function otherAddresses(raft: Raft, transport: Transport): [NodeId, Address][] {
+  return Object.entries(raft.configuration.addresses).flatMap(([id, recorded]): [NodeId, Address][] => {
+    const address = transport.reachedAt?.(id) ?? recorded;
+    return address === recorded ? [] : [[id, address]];
+  });
+}
+
+function peersOf(raft: Raft, snapshots: Snapshots | undefined, options: ResolvedOptions): PeerStatus[] {
+  const now = options.clock.now();
+  const { voters, returning } = raft.configuration;
+  return [...raft.progress].map(([id, progress]) => ({
+    id,
+    matchIndex: progress.matchIndex,
+    nextIndex: progress.nextIndex,
+    state: progress.state,
+    inflightMessages: progress.inflightMessages,
+    inflightBytes: progress.inflightBytes,
+    snapshotBytes: snapshots?.sentBytes(id),
+    commandVersion: progress.commandVersion,
+    lastContactMs: progress.hasAnswered ? Math.max(0, Math.round(now - progress.contactAt)) : undefined,
+    responsive: raft.isResponsive(id, now),
+    awaitsReadmission: voters.includes(id) ? progress.hasOtherStorage : options.readmitWiped && returning.includes(id),
+  }));
 }

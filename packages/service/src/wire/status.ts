@@ -6,7 +6,12 @@ import { membershipFrom, membershipToProto } from './membership.js';
 export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Properties {
   const membership = membershipToProto(status.membership);
   const { memoryLimitBytes = 0, leaderId = '', votedFor = '', peers, terms = [], sent = [], tables = [] } = status;
-  const progress = peers.map((peer) => ({ ...peer, lastContactMs: peer.lastContactMs ?? null }));
+  const progress = peers.map((peer) => ({
+    ...peer,
+    lastContactMs: peer.lastContactMs ?? null,
+    responsive: peer.responsive ?? null,
+    awaitsReadmission: peer.awaitsReadmission ?? null,
+  }));
   const lists = { peers: progress, terms: [...terms], sent: [...sent], tables: [...tables] };
   const autopilot = status.autopilot === undefined ? null : autopilotToProto(status.autopilot);
   return {
@@ -17,6 +22,9 @@ export function statusToProto(status: ServerStatus): kvV1.StatusResponse.$Proper
     membership,
     memoryLimitBytes,
     autopilot,
+    awaitsReadmission: status.awaitsReadmission ?? null,
+    stores: status.stores ?? null,
+    reachedAt: status.reachedAt ?? null,
     etcdUrl: status.etcdUrl ?? null,
     hasApp: status.hasApp === true ? true : null,
     lastCheck: status.lastCheck ? { ...status.lastCheck, differing: [...status.lastCheck.differing] } : null,
@@ -79,6 +87,12 @@ export function statusFrom(properties: kvV1.StatusResponse.$Properties): ServerS
     writeMs: status.writeMs,
     writeP99Ms: status.writeP99Ms,
     removed: status.removed,
+    // An empty map looks like a missing one, but every server that sends `awaitsReadmission` also sends the stores.
+    ...(typeof status.awaitsReadmission === 'boolean' && {
+      awaitsReadmission: status.awaitsReadmission,
+      stores: { ...status.stores },
+    }),
+    ...(Object.keys(status.reachedAt).length > 0 && { reachedAt: { ...status.reachedAt } }),
     ...(status.votedFor === '' ? {} : { votedFor: status.votedFor }),
     ...(terms.length === 0 ? {} : { terms }),
     ...(sent.length === 0 ? {} : { sent }),
@@ -114,9 +128,17 @@ function versionFrom(version: kvV1.StateMachineVersion): StateMachineVersion {
 }
 
 function peerFrom(peer: kvV1.PeerStatus): ServerStatus['peers'][number] {
-  const { id, matchIndex, nextIndex, lastContactMs } = peer;
+  const { id, matchIndex, nextIndex, lastContactMs, responsive, awaitsReadmission } = peer;
   const state = peer.state as ServerStatus['peers'][number]['state'];
-  return { id, matchIndex, nextIndex, state, ...(typeof lastContactMs === 'number' && { lastContactMs }) };
+  return {
+    id,
+    matchIndex,
+    nextIndex,
+    state,
+    ...(typeof lastContactMs === 'number' && { lastContactMs }),
+    ...(typeof responsive === 'boolean' && { responsive }),
+    ...(typeof awaitsReadmission === 'boolean' && { awaitsReadmission }),
+  };
 }
 
 function autopilotFrom({

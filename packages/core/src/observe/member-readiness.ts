@@ -1,0 +1,189 @@
+import type { NodeStatus, PeerStatus } from '../node/api.js';
+import type { Address, LogIndex, NodeId, Term } from '../types.js';
+
+/** What {@link unreadyMembers} reads from a `NodeStatus`, or from the status of a remote server. */
+export interface PolledStatus extends Pick<
+  NodeStatus,
+  | 'id'
+  | 'storeId'
+  | 'role'
+  | 'term'
+  | 'leaderId'
+  | 'commitIndex'
+  | 'appliedIndex'
+  | 'lastIndex'
+  | 'terms'
+  | 'membership'
+  | 'healthy'
+  | 'diskFull'
+  | 'awaitsReadmission'
+  | 'reachedAt'
+  | 'autopilot'
+> {
+  readonly state?: NodeStatus['state'] | undefined;
+  readonly stores?: NodeStatus['stores'] | undefined;
+  readonly peers: readonly Pick<PeerStatus, 'id' | 'matchIndex' | 'state' | 'responsive' | 'awaitsReadmission'>[];
+  /** The address at which the caller fetched this status, if it did so over the network. */
+  readonly address?: Address | undefined;
+}
+
+export interface UnreadyMember {
+  /** Absent only for `no_leader`. */
+  readonly id?: NodeId;
+  readonly reason:
+    | 'no_leader'
+    | 'new_leader'
+    | 'membership_changing'
+    | 'unreachable'
+    | 'discovery_phase'
+    | 'not_following'
+    | 'unhealthy'
+    | 'awaits_readmission'
+    | 'not_heard'
+    | 'catching_up'
+    | 'store_not_recorded'
+    | 'move_not_recorded';
+  /** A sentence for the operator, which names the member. */
+  readonly message: string;
+}
+
+/** What one poll passes to the next. */
+export interface ReadinessBaseline {
+  readonly leaderId: NodeId;
+  readonly term: Term;
+  /** The commit index when this leader was first seen. The target is fixed, so members reach it under constant writes. */
+  readonly commitIndex: LogIndex;
+  /** The leader's last index in the latest poll. */
+  readonly lastIndex: LogIndex;
+}
+
+export interface MemberReadiness {
+  /** Empty if the cluster is ready. */
+  readonly unready: readonly UnreadyMember[];
+  /** Pass this to the next call of the same wait. It names the leader whenever `unready` is empty. */
+  readonly baseline: ReadinessBaseline | undefined;
+}
+
+/**
+ * Says why it is not yet safe to stop, move or empty the next member. `statuses` are those of the servers that responded
+ * in one poll. They may include servers that are not members, and a later status of a server replaces an earlier one.
+ *
+ * Read the leader's status last. A member with a new disk can have caught up before it learns that it has lost its vote,
+ * but its leader has started to demote it by then.
+ */
+export function unreadyMembers(statuses: readonly PolledStatus[], earlier?: ReadinessBaseline): MemberReadiness {
+  const running = statuses.filter(({ state }) => state !== 'stopped');
+  const servers = [...new Map(running.map((status) => [`${status.storeId} ${status.id}`, status])).values()];
+  const leader = servers.filter(({ role }) => role === 'leader').toSorted((a, b) => b.term - a.term)[0];
+  if (leader === undefined) return { unready: withoutLeader(servers), baseline: earlier };
+
+  const { id: leaderId, term, commitIndex, lastIndex, membership } = leader;
+  // Until a leader commits an entry of its own term, its commit index may be lower than its predecessor's.
+  if (commitIndex < (leader.terms?.at(-1)?.index ?? lastIndex)) {
+    const message = `node ${leaderId} leads, but has not committed an entry in term ${term} yet`;
+    return {
+      unready: [{ id: leaderId, reason: 'new_leader', message }, ...missing(leader, servers)],
+      baseline: earlier,
+    };
+  }
+  const isSameLeader = earlier?.leaderId === leaderId && earlier.term === term;
+  const baseline = isSameLeader ? earlier : { leaderId, term, commitIndex, lastIndex };
+  // A leader of an earlier release does not report the stores, but another server with the same membership may.
+  const stores = [leader, ...servers].find((one) => one.stores && one.membership.index === membership.index)?.stores;
+
+  const unready = membersOf(leader).flatMap((id): UnreadyMember[] => {
+    const claimants = servers.filter((status) => status.id === id);
+    if (claimants.length === 0) return [unreachable(id)];
+    // If several processes have this ID, the one with the recorded store is the member.
+    const recorded = claimants.filter(({ storeId }) => storeId === stores?.[id]);
+    const address = membership.addresses[id];
+    const problems = (recorded.length > 0 ? recorded : claimants).flatMap((member) => {
+      const isAtAddress = running.some((one) => one.address === address && isSameServer(one, member));
+      return problemOf(member, { leader, baseline, stores, isAtAddress }) ?? [];
+    });
+    return problems.slice(0, 1).map(({ reason, text }) => ({ id, reason, message: `node ${id} ${text}` }));
+  });
+  // A leader that has removed itself is about to step down.
+  if (membership.outgoing.length > 0 || membership.index > commitIndex || !membership.voters.includes(leaderId)) {
+    const message = `node ${leaderId} leads, and has not completed a membership change`;
+    unready.push({ id: leaderId, reason: 'membership_changing', message });
+  }
+  return { unready, baseline: { ...baseline, lastIndex } };
+}
+
+interface Evidence {
+  readonly leader: PolledStatus;
+  readonly baseline: ReadinessBaseline;
+  readonly stores: PolledStatus['stores'];
+  /** Whether the caller has reached the member at its recorded address. */
+  readonly isAtAddress: boolean;
+}
+
+interface Problem {
+  readonly reason: UnreadyMember['reason'];
+  readonly text: string;
+}
+
+function problemOf(member: PolledStatus, { leader, baseline, stores, isAtAddress }: Evidence): Problem | undefined {
+  const { id, storeId, appliedIndex, autopilot } = member;
+  const { membership } = leader;
+  const peer = leader.peers.find((one) => one.id === id);
+  if (autopilot !== undefined && autopilot.phase !== 'member') {
+    const waiting = autopilot.waitingFor === undefined ? '' : `: waiting for ${autopilot.waitingFor}`;
+    return { reason: 'discovery_phase', text: `is ${autopilot.phase}${waiting}` };
+  }
+  if (member.leaderId !== leader.id || member.term !== leader.term)
+    return { reason: 'not_following', text: `has not heard from leader ${leader.id} in term ${leader.term}` };
+  if (!member.healthy) {
+    const cause = member.diskFull ? 'its disk is full' : 'its disk, its state machine or replication is stalled';
+    return { reason: 'unhealthy', text: `is not healthy: ${cause}` };
+  }
+  if (member.awaitsReadmission === true || peer?.awaitsReadmission === true)
+    return { reason: 'awaits_readmission', text: 'has lost its data, and its vote does not count yet' };
+  if (peer?.responsive === false) return { reason: 'not_heard', text: `does not respond to leader ${leader.id}` };
+
+  // A node applies only entries that it has stored. The leader's match index alone proves nothing, because it may be
+  // that of a lost disk.
+  const target = Math.max(baseline.commitIndex, membership.index);
+  const reached = Math.min(appliedIndex, peer?.matchIndex ?? appliedIndex);
+  if (reached < target) return { reason: 'catching_up', text: `is catching up: at entry ${reached} of ${target}` };
+  // Servers of earlier releases do not tell a permanent learner from a voter that awaits readmission. Their leader starts
+  // the promotion in the step in which it sees a small enough lag, so a learner that is this close is permanent.
+  const mayBeReturning = member.awaitsReadmission === undefined && peer?.awaitsReadmission === undefined;
+  const isClose = peer?.state === 'replicate' && peer.matchIndex >= baseline.lastIndex;
+  if (mayBeReturning && membership.learners.includes(id) && !isClose)
+    return { reason: 'catching_up', text: 'is a learner that lags, and may be waiting to get its vote back' };
+
+  // Some storage backends have no store ID.
+  if (stores !== undefined && storeId !== '' && stores[id] !== storeId)
+    return { reason: 'store_not_recorded', text: 'has a store ID that the membership does not record yet' };
+  // The leader never records another address of a member that still responds at the recorded one.
+  const movedTo = leader.reachedAt?.[id];
+  if (movedTo !== undefined && !isAtAddress)
+    return { reason: 'move_not_recorded', text: `is at ${movedTo}, but recorded at ${membership.addresses[id]}` };
+  return undefined;
+}
+
+function withoutLeader(servers: readonly PolledStatus[]): UnreadyMember[] {
+  const latest = servers.toSorted((a, b) => b.membership.index - a.membership.index)[0];
+  const message = latest === undefined ? 'no server responds' : 'no server that responds is the leader';
+  return [{ reason: 'no_leader', message }, ...(latest === undefined ? [] : missing(latest, servers))];
+}
+
+function missing(source: PolledStatus, servers: readonly PolledStatus[]): UnreadyMember[] {
+  return membersOf(source)
+    .filter((id) => !servers.some((server) => server.id === id))
+    .map(unreachable);
+}
+
+function unreachable(id: NodeId): UnreadyMember {
+  return { id, reason: 'unreachable', message: `node ${id} does not respond` };
+}
+
+function membersOf({ membership: { voters, outgoing, learners } }: PolledStatus): NodeId[] {
+  return [...new Set([...voters, ...outgoing, ...learners])];
+}
+
+function isSameServer(a: PolledStatus, b: PolledStatus): boolean {
+  return a.id === b.id && a.storeId === b.storeId;
+}
