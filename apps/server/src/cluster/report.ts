@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path';
 import { commandFor } from '@raft/cli';
-import type { StatusReport } from '@raft/monitor';
 import { shellQuote } from '@raft/cli/internal';
 import { dataFolder } from './layout.js';
+import type { Election, Member } from './leader.js';
 import { tlsArguments } from './node-process.js';
 import type { NodeProcess } from './node-process.js';
 import type { ClusterOptions } from './options.js';
@@ -15,8 +15,7 @@ export interface Times {
 }
 
 /** The results of the startup checks. */
-export interface Started {
-  readonly reports: readonly StatusReport[];
+export interface Started extends Election {
   readonly times: Times;
 }
 
@@ -25,38 +24,39 @@ export function describeCluster(
   layout: ClusterState,
   options: ClusterOptions,
   nodes: readonly NodeProcess[],
-  { reports, times }: Started,
+  { leaderId, term, members, times }: Started,
   page: string,
 ): string[] {
-  const leaderId = reports[0]?.leaderId;
-  const roles = new Map(reports.map(({ id, role }) => [id, role]));
+  const roles = new Map(members.map(({ id, role }) => [id, role]));
   const rows = nodes.map(({ node, identity }) => [
     `node ${node.id}`,
     node.address,
-    roles.get(node.id) ?? '',
+    roles.get(node.id) ?? 'removed',
     `process ${identity.pid}`,
     `http://${node.http}/status`,
   ]);
+  for (const { id, address, role } of members)
+    if (!nodes.some(({ node }) => node.id === id)) rows.push([`node ${id}`, address, role, 'not managed']);
   const storage = options.durable
     ? `${layout.storage} in ${join(options.directory, dataFolder(options))}`
     : `${layout.storage} (data is lost on shutdown)`;
   return [
     `${layout.nodes.length} ${layout.nodes.length === 1 ? 'node' : 'nodes'}, transport ${layout.transport}${layout.tls ? ' with TLS' : ''}, storage ${storage}`,
     ...alignColumns(rows),
-    `node ${leaderId} is the leader in term ${reports[0]?.term}; a test key was written in ${ms(times.writeMs)} and read in ${ms(times.readMs)}`,
+    `node ${leaderId} is the leader in term ${term}; a test key was written in ${ms(times.writeMs)} and read in ${ms(times.readMs)}`,
     `look: http://${page}`,
-    ...hints(layout, options),
+    ...hints(layout, options, members),
   ];
 }
 
 /** Returns suggested next commands, matching the way this command was invoked. */
-function hints(layout: ClusterState, options: ClusterOptions): string[] {
+function hints(layout: ClusterState, options: ClusterOptions, members: readonly Member[]): string[] {
   const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
   const client = commandFor('raft-client', start);
   const stop = commandFor('raft-cluster stop', start);
   // Both commands find a cluster in the default directory without flags.
   const isDefault = options.directory === resolve('.raft-cluster');
-  const peers = layout.nodes.map(({ address }) => address).join(',');
+  const peers = members.map(({ address }) => address).join(',');
   const flags = ['--transport', layout.transport, '--peers', peers, ...tlsArguments(layout.tls)];
   const where = isDefault ? '' : ` ${flags.map((flag) => shellQuote(flag)).join(' ')}`;
   const data = isDefault ? '' : ` --data ${shellQuote(options.directory)}`;

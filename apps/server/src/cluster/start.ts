@@ -17,7 +17,7 @@ import type { ClusterState } from './state.js';
 import { listenForStop, newStopSocket } from './stop-socket.js';
 import { stopTimeoutMs } from './stop.js';
 
-/** Time limit from spawning the first process until all nodes agree on a leader. */
+/** Time limit from spawning the first process until the members agree on a leader. */
 const leaderTimeoutMs = 30_000;
 
 /** Resolves when the line has been written or the write has failed. */
@@ -74,7 +74,8 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
           if (level === 'error') void print(message);
         });
       }
-      const address = page?.address ?? layout.nodes[0]?.http ?? '';
+      const member = layout.nodes.find(({ id }) => started.members.some((one) => one.id === id));
+      const address = page?.address ?? member?.http ?? '';
       for (const line of describeCluster(layout, options, nodes.all, started, address)) await print(line);
     }
     if (options.detach && !stop.aborted) return void nodes.all.forEach((node) => node.release());
@@ -115,17 +116,12 @@ async function bringUp(
   cancelled: AbortSignal,
 ): Promise<Started | undefined> {
   // The client is loaded while the nodes start.
-  const [{ writeAndRead }, reports] = await Promise.all([
+  const [{ writeAndRead }, election] = await Promise.all([
     import('./write-and-read.js'),
-    waitForLeader(layout.nodes, leaderTimeoutMs, cancelled),
+    waitForLeader(nodes.all, leaderTimeoutMs, cancelled),
   ]);
-  if (cancelled.aborted) return undefined;
-  if (reports === undefined) {
-    throw new ClusterError(
-      `no leader was elected within ${leaderTimeoutMs / 1000} s; see ${nodes.all.map(({ logFile }) => logFile).join(', ')}`,
-    );
-  }
-  return { reports, times: await writeAndRead(layout) };
+  if (election === undefined || cancelled.aborted) return undefined;
+  return { ...election, times: await writeAndRead(layout, election.members) };
 }
 
 /** Rejects if a node exits before the cluster is up. */
