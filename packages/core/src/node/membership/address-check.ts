@@ -110,12 +110,19 @@ export class AddressCheck {
   /**
    * Rejects a new member that has a log but no cluster UUID. The log may come from another cluster and still match this
    * one by index and term. Nodes with a different UUID are already rejected by the handshake.
+   *
+   * This also rejects a former founder of this cluster that stopped before the first write. The commit index is stored
+   * only along with later entries, so after a restart its UUID is uncommitted again. Its handshake is then the same as
+   * that of another cluster's founder, and a nonmember has no data that the cluster needs.
    */
   #foreignData(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const isMember = membersOf(this.#configuration).has(id);
     if (isMember || identity?.hasLog !== true || identity.clusterUuid !== '') return undefined;
     if (this.#configuration.clusterUuid === undefined) return undefined;
-    return `${address} has data from a cluster created by an earlier version; ${describeWipe(this.#host.groupId)}`;
+    return (
+      `${address} has data from a cluster that cannot be identified, because the node stopped right after its cluster ` +
+      `formed or an early version wrote the data; ${describeWipe(this.#host.groupId)}, as a joining node`
+    );
   }
 
   /**
