@@ -19,6 +19,8 @@ export type Hello = {
   readonly targetId: string;
   /** The sender's address; empty for a client, and if it is unknown. */
   readonly address: string;
+  /** Further addresses of the sending peer, to try if `address` fails. */
+  readonly otherAddresses?: readonly string[] | undefined;
   /** The sender's identities in its groups, as many as fit. */
   readonly identities?: readonly GroupIdentity[] | undefined;
   /** Asks only for the receiver's identities. The kind is `client`. */
@@ -36,6 +38,11 @@ export type Hello = {
   readonly expectedProof?: Uint8Array;
 };
 
+export interface PeerAddress {
+  readonly nodeId: string;
+  readonly address: string;
+}
+
 export type HelloReply = {
   readonly accepted: boolean;
   /** The cluster id and node id of the responding node. */
@@ -51,6 +58,8 @@ export type HelloReply = {
   readonly maxEnvelopeBytes?: number;
   /** The sender's address in the responding node's configuration of the first group that both have. */
   readonly recorded?: { readonly address: string; readonly configurationIndex: number };
+  /** The addresses that other peers have advertised to the responding node. Sent to peers only. */
+  readonly peerAddresses?: readonly PeerAddress[];
   /** Random for each running transport. Sent in reply to a probe with the responding node's own id. */
   readonly transportId?: string;
   /** Proof that the responding node knows the cluster token. */
@@ -62,7 +71,8 @@ const { Kind } = raftV1.Hello;
 export function encodeHello(hello: Hello): Uint8Array {
   const kind = hello.kind === 'peer' ? Kind.KIND_PEER : Kind.KIND_CLIENT;
   const { probe = false, foundAt = '', token = null } = hello;
-  const added = { identities: [...(hello.identities ?? [])], probe, foundAt, token };
+  const lists = { identities: [...(hello.identities ?? [])], otherAddresses: [...(hello.otherAddresses ?? [])] };
+  const added = { ...lists, probe, foundAt, token };
   return raftV1.Hello.encode({ ...hello, ...added, kind, version: PROTOCOL_VERSION }).finish();
 }
 
@@ -73,7 +83,7 @@ export function encodeHello(hello: Hello): Uint8Array {
 export function decodeHello(bytes: Uint8Array): Hello & { readonly version: number } {
   const decoded = decodeMessage(raftV1.Hello, bytes, 'hello');
   const { version, kind, clusterId, nodeId, targetId, address, identities, probe, foundAt, bulk } = decoded;
-  const { token, nonce, proof } = decoded;
+  const { otherAddresses, token, nonce, proof } = decoded;
   if (kind !== Kind.KIND_PEER && kind !== Kind.KIND_CLIENT) {
     throw new DecodeError(`malformed hello message: unknown sender kind ${kind} (expected a peer or a client)`);
   }
@@ -84,6 +94,7 @@ export function decodeHello(bytes: Uint8Array): Hello & { readonly version: numb
     nodeId,
     targetId,
     address,
+    ...(otherAddresses.length === 0 ? {} : { otherAddresses }),
     ...identitiesFrom(identities),
     ...(probe ? { probe } : {}),
     ...(foundAt === '' ? {} : { foundAt }),
@@ -97,6 +108,7 @@ export function encodeHelloReply(reply: HelloReply): Uint8Array {
   return raftV1.HelloReply.encode({
     ...reply,
     identities: [...(reply.identities ?? [])],
+    peerAddresses: [...(reply.peerAddresses ?? [])],
     version: PROTOCOL_VERSION,
   }).finish();
 }
@@ -106,6 +118,10 @@ export function decodeHelloReply(bytes: Uint8Array): HelloReply {
   const decoded = decodeMessage(raftV1.HelloReply, bytes, 'hello reply');
   const { accepted, clusterId, nodeId, reason, identities, takesBulk, proof, recorded, transportId } = decoded;
   const { maxEnvelopeBytes } = decoded;
+  const peerAddresses = decoded.peerAddresses.map((each) => ({
+    nodeId: each.nodeId ?? '',
+    address: each.address ?? '',
+  }));
   return {
     accepted,
     clusterId,
@@ -117,6 +133,7 @@ export function decodeHelloReply(bytes: Uint8Array): HelloReply {
     ...(recorded?.address
       ? { recorded: { address: recorded.address, configurationIndex: recorded.configurationIndex ?? 0 } }
       : {}),
+    ...(peerAddresses.length === 0 ? {} : { peerAddresses }),
     ...(transportId === '' ? {} : { transportId }),
     ...(proof.length === 0 ? {} : { proof }),
   };

@@ -2,7 +2,7 @@ export { configurationFromProto, configurationToProto, snapshotFromProto, snapsh
 export { DecodeError } from './decode-error.js';
 export { decodeEnvelope, encodeEnvelope, PROTOCOL_VERSION } from './envelope.js';
 export { decodeHello, decodeHelloReply, encodeHello, encodeHelloReply } from './hello.js';
-export type { GroupIdentity, Hello, HelloReply } from './hello.js';
+export type { GroupIdentity, Hello, HelloReply, PeerAddress } from './hello.js';
 export { decodeCalls, decodeReplies, encodeCalls, encodeReplies, encodeReplyHead } from './batches.js';
 export type { EncodedCall, EncodedReply } from './batches.js';
 export { isToken } from './token.js';

@@ -5,6 +5,7 @@ import { systemClock } from './clock.js';
 import { InvalidArgumentError } from './errors.js';
 import type { Logger } from './logger.js';
 import { internalsOf } from './node/internals.js';
+import { isDialable } from './node/membership/addresses.js';
 import type { NodeFor, RaftNode } from './node/api.js';
 import type { FunctionsNode } from './functions-node.js';
 import { createNode } from './create-node.js';
@@ -21,6 +22,8 @@ export interface TransportOptions {
   readonly clusterId: string;
   /** The address to listen on. */
   readonly listen: Address;
+  /** The address at which other nodes reach this one. Present if the node has that option. */
+  readonly advertise?: Address;
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
@@ -36,6 +39,12 @@ export interface StartNodeOptions<Command, Result, Query, Answer> extends Omit<
   readonly transport: Transport | ((options: TransportOptions) => Transport);
   /** The address to listen on. Default: this node's address in `bootstrap`. */
   readonly listen?: Address | undefined;
+  /**
+   * The `host:port` at which other nodes reach this one. Set it if the node listens on all interfaces or behind NAT, and has
+   * no `bootstrap`, so that the cluster finds it after a move. It is passed to a transport factory. Default: `listen`, and
+   * this node's addresses in `bootstrap` and in the membership.
+   */
+  readonly advertise?: Address | undefined;
   /**
    * Creates the handler for requests from remote clients, such as `nodeService` of `@raft/service` or `kvService` of
    * `@raft/kv`. It is called once, before the node starts. Default: the node serves no clients.
@@ -130,6 +139,8 @@ function transportOf<Command, Result, Query, Answer>(
 ): Transport {
   const { transport: given } = options;
   if (!given) throw wrongType('transport', 'a transport or a function that creates one', given);
+  if (typeof given !== 'function' && options.advertise !== undefined)
+    ignoreAdvertise(options, 'the transport already exists, so pass advertise to the function that creates it');
   if (onCall === undefined) return typeof given === 'function' ? given(forTransport(options)) : given;
   if (typeof given !== 'function' && given.serve === undefined) {
     throw new InvalidArgumentError(
@@ -150,6 +161,18 @@ function forTransport<Command, Result, Query, Answer>(
     throw new InvalidArgumentError(
       `no listen address for node ${id}: set the listen option, or add the node's address to bootstrap`,
     );
-  const { clock = systemClock(), random = Math.random } = options;
-  return { nodeId: id, clusterId, listen, logger: guardLogger(options.logger), clock, random };
+  const { advertise, clock = systemClock(), random = Math.random } = options;
+  const common = { nodeId: id, clusterId, listen, logger: guardLogger(options.logger), clock, random };
+  if (advertise === undefined) return common;
+  if (typeof advertise === 'string' && isDialable(advertise)) return { ...common, advertise };
+  ignoreAdvertise(options, 'it must be a host:port or [ipv6]:port that other nodes can connect to');
+  return common;
+}
+
+/** This is not an error, because the cluster usually knows the node's address anyway. */
+function ignoreAdvertise({ logger }: { readonly logger?: Logger | undefined }, reason: string): void {
+  guardLogger(logger)('warn', `ignoring the option advertise: ${reason}`, {
+    event: 'unknown_option',
+    name: 'advertise',
+  });
 }

@@ -40,9 +40,11 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     if (dialer.tls?.requiresCertificate === false) checkTokenAuth(options);
     const dialPeer = inLanes((address, hello, events) =>
       dial(dialer, address, hello, {
-        opened: (link, { takesBulk = false, maxEnvelopeBytes, recorded }) => {
+        opened: (link, { takesBulk = false, maxEnvelopeBytes, recorded, peerAddresses = [] }) => {
           events.opened((source) => link.envelopeWriter(source), takesBulk, maxEnvelopeBytes);
-          if (hello.bulk !== true) this.#copyCheck.request(recorded?.address);
+          if (hello.bulk === true) return;
+          this.#copyCheck.request(recorded?.address);
+          this.peers.relayed(peerAddresses);
         },
         closed: (end) => events.closed(end),
       }),
@@ -66,8 +68,11 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
       limits: dialer.limits,
       onCall: onCall && this.#guardHandler(onCall),
       isValidToken: this.isValidToken,
-      replyToNode: (hello) => this.#copyCheck.replyTo(hello),
-      peerConnected: ({ nodeId, address, foundAt }) => this.peers.connected(nodeId, address, foundAt),
+      replyToNode: (hello) => ({
+        ...this.#copyCheck.replyTo(hello),
+        ...(hello.kind === 'peer' && hello.bulk !== true && { peerAddresses: this.peers.addressesFor(hello.nodeId) }),
+      }),
+      peerConnected: (hello) => this.peers.connected(hello.nodeId, hello.address, hello.foundAt, hello.otherAddresses),
       peerLost: (peer) => this.peerLost(peer),
       receive: (peer, envelope) => this.receive(peer, envelope),
     });

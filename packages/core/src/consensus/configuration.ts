@@ -43,15 +43,6 @@ export function withMemberRecords(before: Configuration, next: Configuration): C
   };
 }
 
-/** Computes `returning`: voters demoted to learners after losing their storage, until they are promoted or removed. */
-export function withReturning(before: Configuration, after: Omit<Configuration, 'returning'>): Configuration {
-  const hasLostVote = (id: NodeId): boolean => {
-    const [was, is] = [before.stores[id] ?? '', after.stores[id] ?? ''];
-    return was !== '' && was !== is && isVoter(before, id) && !isVoter(after, id);
-  };
-  return { ...after, returning: after.learners.filter((id) => before.returning.includes(id) || hasLostVote(id)) };
-}
-
 /** The encoding is deterministic, so nodes that bootstrap with the same configuration have identical logs. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const { voters, outgoing, learners, addresses, stores, returning, clusterUuid, commandVersion } = configuration;

@@ -16,6 +16,8 @@ import type { Leader, RaftState } from './state.js';
 export function becomeLeader(state: RaftState, reason: string): void {
   state.setRole('leader', state.id, reason);
   assert(state.isLeader(), 'expected to be the leader');
+  // Entries that only an earlier leader had will never arrive.
+  state.leaderIndex = 0;
   schedulePriorityTransfer(state);
   planRecording(state);
   // nextIndex[] and matchIndex[] are initialized before the empty entry is appended, so nextIndex is its index.

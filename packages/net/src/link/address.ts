@@ -36,6 +36,10 @@ export function advertised(advertise: Address | undefined, listening: Address): 
   return [advertise ?? listening, listening].find((address) => isReachable(parseAddress(address))) ?? '';
 }
 
-export function isReachable({ host, port }: HostPort): boolean {
-  return port > 0 && !wildcards.has(host);
+export function isWildcard({ host }: HostPort): boolean {
+  return wildcards.has(host);
+}
+
+export function isReachable(address: HostPort): boolean {
+  return address.port > 0 && !isWildcard(address);
 }

@@ -10,10 +10,15 @@ export class InboundLanes<Connection> {
   /** The Hello from each connected peer's first connection. */
   readonly #hellos = new Map<NodeId, Hello>();
   readonly #endConnection: (connection: Connection, reason: string) => void;
+  readonly #isDead: (connection: Connection) => boolean;
 
-  /** `end` closes a connection; it may call {@link closed} synchronously. */
-  constructor(end: (connection: Connection, reason: string) => void) {
+  /** `end` closes a connection; it may call {@link closed} synchronously. `isDead` tells that its other side is gone. */
+  constructor(
+    end: (connection: Connection, reason: string) => void,
+    isDead: (connection: Connection) => boolean = () => false,
+  ) {
     this.#endConnection = end;
+    this.#isDead = isDead;
   }
 
   get connections(): readonly Connection[] {
@@ -36,6 +41,7 @@ export class InboundLanes<Connection> {
     const present = this.#hellos.get(hello.nodeId);
     if (present === undefined || hello.bulk === true || hasRecordedStore(self, hello) !== false) return undefined;
     if (hasRecordedStore(self, present) !== true) return undefined;
+    if ([...this.#lanes.get(hello.nodeId)!].every(this.#isDead)) return undefined;
     return `node ${JSON.stringify(hello.nodeId)} is already connected; give this process a unique ID, or stop the other one`;
   }
 

@@ -4,7 +4,7 @@ import type { Address, Configuration, NodeId } from '../../types.js';
 import type { MembershipChange } from '../api.js';
 
 // The configuration records each member's address. If a member does not respond there, its `bootstrap` address and its
-// advertised address are tried too. A leader that reaches it at one of those updates the configuration (see
+// advertised addresses are tried too. A leader that reaches it at one of those updates the configuration (see
 // relocations.ts).
 
 type AddressBook = Readonly<Record<NodeId, Address>>;
@@ -51,6 +51,8 @@ export function validateAddresses(change: MembershipChange, configuration: Confi
   }
   return undefined;
 }
+
+export const isDialable = (address: Address): boolean => normalized(address) !== undefined;
 
 /** Wildcard hosts, which a node can listen on but peers cannot dial. */
 const wildcards: ReadonlySet<string> = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0']);

@@ -2,7 +2,7 @@ import type { RaftNodeOptions } from './options.js';
 
 /** All options of {@link createNode}, plus those that {@link startNode} adds. The type keeps the list complete. */
 export const optionNames: Readonly<
-  Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'service', true>
+  Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'advertise' | 'service', true>
 > = {
   id: true,
   clusterId: true,
@@ -10,6 +10,7 @@ export const optionNames: Readonly<
   storage: true,
   transport: true,
   listen: true,
+  advertise: true,
   service: true,
   stateMachine: true,
   bootstrap: true,
