@@ -39,6 +39,10 @@ export function recordVoteResponse(state: RaftState, { from, storeId, granted }:
 /** Records a voter's report that this node was removed. Returns true if the node did not know yet. */
 export function recordRemoval(state: RaftState, { removedBy }: RequestVoteResponse): boolean {
   if (removedBy === undefined || state.isLeader() || state.removedBy !== undefined) return false;
+  // The request may have waited in a queue, or at a voter that lags, while this node was added again.
+  const { configuration, id, leaderContactAt, leaderId, log, now, options } = state;
+  if (removedBy <= log.commitIndex && membersOf(configuration).has(id)) return false;
+  if (leaderId !== undefined && now - leaderContactAt < options.electionTimeoutMs.min) return false;
   state.removedBy = state.rareEffects.removed = removedBy;
   return true;
 }

@@ -22,20 +22,21 @@ export function isNewcomer({ appliedIndex, configuration, configurations, id }: 
  */
 export function recordLeaderLog(state: Follower, { entries, leaderCommit, prevLogIndex }: AppendEntries): void {
   const sent = prevLogIndex + entries.length;
-  if (state.follower.firstCommit !== undefined) state.leaderIndex = Math.max(state.leaderIndex ?? 0, sent);
+  if (state.follower.firstCommit !== undefined) state.leaderIndex = Math.max(state.leaderIndex, sent);
   else if (sent + leaderCommit > 0) state.leaderIndex = Math.max(sent, leaderCommit);
 }
 
 /** Reports a committed configuration that removes this node, unless a later entry may add it again. */
 export function reportRemoval(state: RaftState): void {
-  const { configurationIndex, configurations, id, leaderIndex, log, options } = state;
+  const { configurationIndex, configurations, follower, id, leaderIndex, log, options } = state;
   if (configurationIndex > log.commitIndex || configurationIndex === state.removalCheckedAt) return;
-  if (log.lastIndex < (leaderIndex ?? 0)) return;
+  if (log.lastIndex < leaderIndex) return;
   state.removalCheckedAt = configurationIndex;
   // Require an earlier membership, because a node that is about to join is also missing from the configuration.
   const last = configurations.since(0).findLast(({ configuration }) => membersOf(configuration).has(id));
   if (last === undefined || last.index === configurationIndex) return;
-  // After a restart, only the store ID tells this node's own removal from one that it was replaying.
+  // A removal from before the leader's first contact is that of an earlier node with this ID, unless the store is the same.
   const isOwn = options.storeId === '' || last.configuration.stores[id] === options.storeId;
-  if (isOwn || leaderIndex !== undefined) state.rareEffects.removed = configurationIndex;
+  const isLater = configurationIndex > (follower?.firstCommit ?? Number.POSITIVE_INFINITY);
+  if (isOwn || isLater) state.rareEffects.removed = configurationIndex;
 }
