@@ -305,8 +305,9 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * `forward`). Throws {@link MembershipError}, {@link InvalidArgumentError}, {@link NotLeaderError} (also if the
    * leader's version does not accept forwarded calls), and like {@link RaftNode.propose}.
    *
-   * A change of the voters starts only once a majority of the new voters has responded to the leader. Otherwise it
-   * would stop all writes, so it is rejected with `RAFT_MEMBER_UNREACHABLE`, which names the missing voters.
+   * A change of the voters starts only once a majority of the new voters has stored a test write. A new node counts once
+   * it has applied the log. Without a responding majority, the change would stop all writes, so it is rejected with
+   * `RAFT_MEMBER_UNREACHABLE`, which names the missing voters. New addresses and learners are committed first, and remain.
    *
    * Use this in a member's own process. A remote client makes the same change with `changeMembers`.
    */
