@@ -33,6 +33,26 @@ test("appends a slow-disk warning to the server's row without changing the colum
   expect(rowOf(1234.5)).toBe(`${rowOf(3)}  slow disk: a write takes 1235 ms`);
 });
 
+describe('a member that has lost its disk', () => {
+  const peer = { id: '1', matchIndex: 9, nextIndex: 10, state: 'replicate' } as const;
+  function rowOf(own: Partial<KvStatus>, seen: Partial<KvStatus['peers'][number]> = {}): string | undefined {
+    const leader: KvStatus = { ...status, id: '2', role: 'leader', peers: [{ ...peer, ...seen }] };
+    const responses = [{ ...status, ...own }, leader].map((one) => ({ address: `a:${one.id}`, status: one }));
+    return statusTable(responses).split('\n')[1];
+  }
+
+  test('lags by the whole log until the leader reaches it', () => {
+    expect(rowOf({})).toMatch(/ 0 +1\.0\.0$/);
+    expect(rowOf({ lastIndex: 0 })).toMatch(/ 9 +1\.0\.0$/);
+    expect(rowOf({ lastIndex: 0 }, { responsive: false })).toMatch(/ 9 +1\.0\.0 +does not respond to the leader$/);
+  });
+
+  test('is marked until its vote counts, whether it or the leader says so', () => {
+    const marked = expect.stringMatching(/ 0 +1\.0\.0 +lost its data: its vote does not count yet$/);
+    expect([rowOf({ awaitsReadmission: true }), rowOf({}, { awaitsReadmission: true })]).toEqual([marked, marked]);
+  });
+});
+
 test('does not show a server that requires a token as unreachable', async () => {
   const errors = [new RaftError('RAFT_UNAUTHENTICATED', 'no token'), new RaftError('RAFT_CHANNEL_LOST', 'nobody')];
   const client = { status: async (at: string) => Promise.reject(errors[Number(at)]!) };

@@ -60,6 +60,7 @@ describe('the dashboard reports the problem:', () => {
     ],
     ['', report({ 2: { lastCheck: { index: 7, differing: ['3'] } }, 3: { lastCheck: { index: 8, differing: [] } } })],
     ['Node 3 is not responding.', report({ 3: 'silent' })],
+    ['Node 3 has lost its data, and its vote does not count yet.', report({ 3: { awaitsReadmission: true } })],
     [
       '2 of 3 voters are unreachable. Writes cannot commit without a quorum. Node 2 is not responding. Node 3 is not responding.',
       report({ 2: 'silent', 3: 'silent' }),
@@ -159,6 +160,11 @@ it('shortens large indexes, and does not count skipped indexes as lag', () => {
   expect(say(changes(report(), report({ 3: { snapshotIndex: 1e15 + 42 } })))).toContain('index …000,042.');
   const { nodes } = report({ 1: { firstIndex: 1e15 + 1, lastIndex: 1e15 + 42 } });
   expect(lagOf(nodes[2]!, nodes[0])).toBe(42);
+});
+
+it('counts the whole log as the lag of an empty node that the leader has not reached', () => {
+  const { nodes } = report({ 3: { leaderId: undefined, commitIndex: 0, appliedIndex: 0, lastIndex: 0 } });
+  expect(lagOf(nodes[2]!, nodes[0])).toBe(9000);
 });
 
 it('keeps ten minutes of samples and reports no throughput across a connection gap', () => {

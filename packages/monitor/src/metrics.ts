@@ -53,6 +53,8 @@ export class Metrics {
   readonly #roles: Gauge<'member' | 'role'>;
   readonly #contacts: Gauge<'member'>;
   readonly #lag: Gauge<'peer'>;
+  readonly #responsive: Gauge<'peer'>;
+  readonly #readmissions: Gauge<'peer'>;
   readonly #inflight: Gauge<'peer'>;
   readonly #awaited: Gauge<'member'>;
   readonly #rows: Gauge<'table'>;
@@ -174,6 +176,10 @@ export class Metrics {
     const ofPeer = { labelNames: ['peer'] as const, registers };
     const lag = 'Number of entries by which the peer lags behind the leader (leader only)';
     this.#lag = new prom.Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
+    const responsive = '1 if the peer responds; otherwise its lag may be that of a disk that it has lost (leader only)';
+    this.#responsive = new prom.Gauge({ name: 'raft_peer_responsive', help: responsive, ...ofPeer });
+    const readmission = '1 if the peer has lost its data, and its vote does not count yet (leader only)';
+    this.#readmissions = new prom.Gauge({ name: 'raft_peer_awaits_readmission', help: readmission, ...ofPeer });
     const inflight = 'Bytes sent to the peer and not yet acknowledged (leader only)';
     this.#inflight = new prom.Gauge({ name: 'raft_peer_inflight_bytes', help: inflight, ...ofPeer });
     const awaited = 'Always 1; the member delays the switch to the newest version (leader only)';
@@ -267,14 +273,16 @@ export class Metrics {
     this.#members.set({ kind: 'voter' }, voters.length);
     this.#members.set({ kind: 'learner' }, learners.length);
     // Generated ids are never reused, so the series of removed members would otherwise accumulate.
-    for (const gauge of [this.#roles, this.#contacts, this.#lag, this.#inflight, this.#awaited, this.#rows])
-      gauge.reset();
+    const ofPeers = [this.#lag, this.#responsive, this.#readmissions, this.#inflight];
+    for (const gauge of [this.#roles, this.#contacts, ...ofPeers, this.#awaited, this.#rows]) gauge.reset();
     for (const { id: member, role, lastContactMs } of members) {
       this.#roles.set({ member, role }, 1);
       if (lastContactMs !== null) this.#contacts.set({ member }, lastContactMs / 1000);
     }
-    for (const { id, matchIndex, inflightBytes } of status.peers) {
+    for (const { id, matchIndex, inflightBytes, responsive, awaitsReadmission } of status.peers) {
       this.#lag.set({ peer: id }, status.lastIndex - matchIndex);
+      this.#responsive.set({ peer: id }, Number(responsive !== false));
+      this.#readmissions.set({ peer: id }, Number(awaitsReadmission === true));
       this.#inflight.set({ peer: id }, inflightBytes);
     }
     // A follower does not know the versions of the others, so it would list them all.

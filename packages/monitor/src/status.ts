@@ -17,7 +17,10 @@ export interface StatusReport {
   readonly lastIndex: number;
   readonly snapshotIndex: number;
   readonly membership: NodeStatus['membership'];
-  readonly peers: readonly Pick<NodeStatus['peers'][number], 'id' | 'matchIndex' | 'nextIndex' | 'state'>[];
+  readonly peers: readonly Pick<
+    NodeStatus['peers'][number],
+    'id' | 'matchIndex' | 'nextIndex' | 'state' | 'responsive' | 'awaitsReadmission'
+  >[];
   /** The voters, then the learners. Servers of earlier versions omit it. */
   readonly members?: readonly {
     readonly id: string;
@@ -50,6 +53,8 @@ export interface StatusReport {
   /** Null before the first write. */
   readonly writeMs: number | null;
   readonly removed: boolean;
+  /** Present if the node is a voter that has lost its storage, and its vote does not count again yet. */
+  readonly awaitsReadmission?: true;
   readonly version: string;
 }
 
@@ -70,7 +75,15 @@ export function describe(status: NodeStatus, version: string): StatusReport {
     lastIndex,
     snapshotIndex,
     membership,
-    peers: status.peers.map(({ id, matchIndex, nextIndex, state }) => ({ id, matchIndex, nextIndex, state })),
+    peers: status.peers.map(({ id, matchIndex, nextIndex, state, responsive, awaitsReadmission }) => ({
+      id,
+      matchIndex,
+      nextIndex,
+      state,
+      responsive,
+      awaitsReadmission,
+    })),
+    ...(status.awaitsReadmission === true && { awaitsReadmission: true }),
     ...(status.autopilot && { autopilot: withoutMembers(status.autopilot) }),
     ...(status.lastCheck && { lastCheck: status.lastCheck }),
     ...(status.autoCheckError !== undefined && { autoCheckError: status.autoCheckError }),

@@ -140,6 +140,20 @@ test('reports results that differ in the metrics, /status and /events', async ()
   expect([describe(status, ''), pick(status)]).toMatchObject([found, found]);
 });
 
+test('reports a peer that does not respond or has lost its vote, although its lag is 0', async () => {
+  const { lastIndex } = node.status();
+  const marks = { responsive: false, awaitsReadmission: true };
+  const peer = { id: '2', matchIndex: lastIndex, nextIndex: lastIndex + 1, inflightMessages: 0, inflightBytes: 0 };
+  const status = { ...node.status(), awaitsReadmission: true, peers: [{ ...peer, ...marks, state: 'probe' as const }] };
+  const spy = vi.spyOn(node, 'status').mockReturnValue(status);
+  onTestFinished(() => spy.mockRestore());
+  const lines = (await metrics.render([], { version: '1.2.3' })).split('\n');
+  expect(lines).toContain('raft_peer_responsive{peer="2"} 0');
+  expect(lines).toContain('raft_peer_awaits_readmission{peer="2"} 1');
+  expect(describe(status, '')).toMatchObject({ awaitsReadmission: true, peers: [marks] });
+  expect(pick(status)).toMatchObject({ awaitsReadmission: true, peers: [{ awaitsReadmission: true }] });
+});
+
 test('follows the Prometheus conventions', (context) => {
   const checked = spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' });
   if (checked.error !== undefined) return context.skip('needs promtool (Debian package prometheus)');

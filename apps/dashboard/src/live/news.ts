@@ -173,6 +173,8 @@ function problemsOf(node: LiveNode, report: LiveReport, isDown: boolean, leader:
   if (isDown || status === undefined) return all;
   const { writeMs = 0, commitIndex, appliedIndex } = status;
   if (status.removed) all.push((say) => say.isRemoved(name));
+  const isReturning = leader?.status?.peers.some((peer) => peer.id === id && peer.awaitsReadmission === true) === true;
+  if (status.awaitsReadmission === true || isReturning) all.push((say) => say.awaitsReadmission(name));
   if (status.diskFull) all.push((say) => say.diskFull(name));
   else if (writeMs > maxHealthyWriteMs) all.push((say) => say.slowDisk(name, Math.round(writeMs)));
   else if (!status.healthy) all.push((say) => say.unhealthy(name));

@@ -136,6 +136,7 @@ export const words = {
   isIsolated: (id: string) => `Node ${id} is isolated from its peers.`,
   isBehind: (id: string, entries: number, getsSnapshot: boolean) =>
     `Node ${id} is ${count(entries)} entries behind${getsSnapshot ? ' and is receiving a snapshot' : ''}.`,
+  awaitsReadmission: (id: string) => `Node ${id} has lost its data, and its vote does not count yet.`,
   isRemoved: (id: string) => `Node ${id} was removed from the cluster and can be stopped.`,
   differs: (id: string, index: number) =>
     `The state of node ${id} differs from other members at index ${count(index)}.`,

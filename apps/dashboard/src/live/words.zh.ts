@@ -123,6 +123,7 @@ export const words: LiveWords = {
   isIsolated: (id) => `${id} 与其他节点隔离。`,
   isBehind: (id, entries, getsSnapshot) =>
     `${id} 落后 ${count(entries)} 个条目${getsSnapshot ? '；快照正在发送' : ''}。`,
+  awaitsReadmission: (id) => `${id} 丢失了数据，它的投票暂不计入。`,
   isRemoved: (id) => `${id} 已被移出集群，可以停止。`,
   differs: (id, index) => `节点 ${id} 在索引 ${count(index)} 处的状态与其他成员不一致。`,
   repairAdvice:

@@ -75,13 +75,15 @@ export function pick(status: Omit<LiveStatus, 'writeMs'> & { readonly writeMs?: 
     lastIndex,
     snapshotIndex,
     membership,
-    peers: peers.map(({ id, matchIndex, nextIndex, state, lastContactMs }) => ({
+    peers: peers.map(({ id, matchIndex, nextIndex, state, lastContactMs, awaitsReadmission }) => ({
       id,
       matchIndex,
       nextIndex,
       state,
       lastContactMs,
+      awaitsReadmission,
     })),
+    awaitsReadmission: status.awaitsReadmission,
     lastCheck: status.lastCheck,
     autoCheckError: status.autoCheckError,
     resultsDiffer: status.resultsDiffer && limitResultsDiffer(status.resultsDiffer),
