@@ -150,7 +150,7 @@ async function perform(
   try {
     const done = execute(request, connection, { ...given, ...cluster }, context);
     const result = await Promise.race([done, attempts.allSpeakOther]);
-    if (failsByServer.has(request.command)) {
+    if (failsByServer.has(request.command) || (request.command === 'members' && request.action === 'wait')) {
       await Promise.race([attempts.checked(), attempts.allSpeakOther]);
       await noteSilence();
     }

@@ -8,6 +8,7 @@ import { table } from '../output/print.js';
 import type { Request } from '../flags/request.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
+import { waitForMembers } from './members-wait.js';
 import { fetchStatuses, statusJson, statusTable } from './status.js';
 
 export type AdministeredCluster = Pick<
@@ -15,7 +16,7 @@ export type AdministeredCluster = Pick<
   'status' | 'members' | 'previewMembers' | 'changeMembers' | 'transferLeadership' | 'snapshot' | 'configure'
 >;
 
-/** Default timeout for a membership change, which waits for new voters to catch up. */
+/** Default timeout for a membership change, which waits for new voters to catch up, and for `members wait`. */
 const changeTimeoutMs = 60_000;
 const snapshotTimeoutMs = 600_000;
 
@@ -28,6 +29,7 @@ export async function members(
   const { expected, failIfBehind, allowUnreachable } = request;
   if (request.action === 'list') return membershipResult(await client.members(), options);
   const timeoutMs = options.isTimeoutGiven ? options.timeoutMs : changeTimeoutMs;
+  if (request.action === 'wait') return waitForMembers(client, options, timeoutMs);
   const change = await adaptChange(request.change, client, note);
   if (request.dryRun) {
     const preview = await client.previewMembers(change, { expected });

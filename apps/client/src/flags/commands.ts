@@ -280,11 +280,17 @@ const commands: Readonly<Record<Exclude<Request['command'], 'inspect-backup'>, C
   status: { describe: 'Show the state of each server', read: () => ({ command: 'status' }) },
   members: {
     usage: '[ACTION …]',
-    describe: 'Show or change the membership',
+    describe: 'Show or change the membership, or wait until all members are ready (exit 1 after --timeout, default 1m)',
     details: membersUsage,
     words: memberActions,
     flags: Object.values(members),
-    read: (line) => ({ command: 'members', ...line.read(members), ...readMembers(line.words) }),
+    read(line) {
+      const request = readMembers(line.words);
+      const given = Object.values<Flag<unknown>>(members).find((flag) => line.raw(flag) !== undefined);
+      if (request.action === 'wait' && given !== undefined)
+        throw new UsageError(`cannot use --${given.name} with members wait, which changes nothing`);
+      return { command: 'members', ...line.read(members), ...request };
+    },
   },
   'transfer-leader': {
     usage: '[ID]',

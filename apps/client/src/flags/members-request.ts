@@ -6,6 +6,7 @@ import { findDuplicate, hasAddress, parseId, parseMember } from './addresses.js'
 /** The request of `members …`. */
 export type MembersRequest =
   | { readonly action: 'list' }
+  | { readonly action: 'wait' }
   | {
       readonly action: 'change';
       /** Only describes the change. */
@@ -15,18 +16,18 @@ export type MembersRequest =
 
 const changes = ['add', 'add-learner', 'move', 'promote', 'remove', 'replace'] as const;
 /** The words after `members`. */
-export const memberActions: readonly string[] = ['list', 'plan', ...changes];
+export const memberActions: readonly string[] = ['list', 'wait', 'plan', ...changes];
 
 export const membersUsage: string =
-  'members list, or [plan] add ID=HOST:PORT … | add-learner ID=HOST:PORT … | move ID=HOST:PORT … | promote ID … | remove ID … | replace OLD NEW=HOST:PORT';
+  'members list, members wait, or [plan] add ID=HOST:PORT … | add-learner ID=HOST:PORT … | move ID=HOST:PORT … | promote ID … | remove ID … | replace OLD NEW=HOST:PORT';
 
 /** Throws {@link UsageError}. */
 export function readMembers(words: readonly string[]): MembersRequest {
-  const [action, ...rest] = words;
-  if (action === undefined || action === 'list') {
+  const [action = 'list', ...rest] = words;
+  if (action === 'list' || action === 'wait') {
     if (rest.length > 0)
-      throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])}; members list takes no arguments`);
-    return { action: 'list' };
+      throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])}; members ${action} takes no arguments`);
+    return { action };
   }
   if (action === 'plan') return { action: 'change', dryRun: true, change: readChange(rest) };
   return { action: 'change', dryRun: false, change: readChange(words) };
