@@ -473,7 +473,8 @@ export interface NodeStatus {
   readonly awaitsReadmission?: boolean | undefined;
   /**
    * On the leader: the members, including itself, that are connected at another address than the one in the membership.
-   * Absent if there are none. The leader soon records such an address, unless the recorded one still works too.
+   * A member stays listed until the leader has recorded that address, or has found that the recorded one works too. Absent
+   * if there are none.
    */
   readonly reachedAt?: Readonly<Record<NodeId, Address>> | undefined;
   /** The other members as the leader sees them; empty on other nodes. */

@@ -607,7 +607,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       options: this.#options,
       restored: this.#restored,
       raft: this.#driver?.raft,
-      transport: this.#transport,
+      relocations: this.#driver?.changes.relocations,
       appliedIndex: this.#driver?.appliedIndex ?? 0,
       snapshots: this.#driver?.snapshots,
       checks: this.#driver?.admin,

@@ -2,10 +2,10 @@ import { emptyConfiguration } from '../consensus/configuration.js';
 import type { Raft } from '../consensus/raft.js';
 import { latestTerms } from '../observe/latest-terms.js';
 import type { Restored } from '../storage.js';
-import type { Transport } from '../transport.js';
-import type { Address, LogIndex, NodeId } from '../types.js';
+import type { LogIndex, NodeId } from '../types.js';
 import type { Membership, NodeStatus, PeerStatus, Role } from './api.js';
 import type { Incidents } from './incidents.js';
+import type { Relocations } from './membership/relocations.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
 import type { Snapshots } from './snapshots/snapshots.js';
 import type { Switcher } from './versions/switcher.js';
@@ -15,7 +15,7 @@ interface Source {
   readonly options: ResolvedOptions;
   readonly restored: Restored | undefined;
   readonly raft: Raft | undefined;
-  readonly transport: Transport;
+  readonly relocations: Relocations | undefined;
   readonly appliedIndex: LogIndex;
   readonly snapshots: Snapshots | undefined;
   readonly checks: Pick<NodeStatus, 'lastCheck' | 'autoCheckError'> | undefined;
@@ -30,7 +30,7 @@ export function statusOf(source: Source): NodeStatus {
   const { id, options, restored, raft, appliedIndex, snapshots, switcher, resultsDiffer, incidents, isRunning } =
     source;
   const { lastCheck, autoCheckError } = source.checks ?? {};
-  const reachedAt = isRunning && raft?.role === 'leader' ? otherAddresses(raft, source.transport) : [];
+  const reachedAt = isRunning && raft?.role === 'leader' ? source.relocations!.unrecorded(raft.configuration) : [];
   return {
     id,
     clusterId: options.clusterId,
@@ -75,13 +75,6 @@ export function membershipOf(raft: Raft | undefined): Membership {
 export function roleOf(raft: Raft | undefined, id: NodeId): Role {
   if (raft === undefined) return 'follower';
   return raft.role === 'follower' && raft.configuration.learners.includes(id) ? 'learner' : raft.role;
-}
-
-function otherAddresses(raft: Raft, transport: Transport): [NodeId, Address][] {
-  return Object.entries(raft.configuration.addresses).flatMap(([id, recorded]): [NodeId, Address][] => {
-    const address = transport.reachedAt?.(id) ?? recorded;
-    return address === recorded ? [] : [[id, address]];
-  });
 }
 
 function peersOf(raft: Raft, snapshots: Snapshots | undefined, options: ResolvedOptions): PeerStatus[] {

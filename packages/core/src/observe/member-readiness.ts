@@ -1,5 +1,5 @@
 import type { NodeStatus, PeerStatus } from '../node/api.js';
-import type { Address, LogIndex, NodeId, Term } from '../types.js';
+import type { LogIndex, NodeId, Term } from '../types.js';
 
 /** What {@link unreadyMembers} reads from a `NodeStatus`, or from the status of a remote server. */
 export interface PolledStatus extends Pick<
@@ -23,8 +23,6 @@ export interface PolledStatus extends Pick<
   readonly state?: NodeStatus['state'] | undefined;
   readonly stores?: NodeStatus['stores'] | undefined;
   readonly peers: readonly Pick<PeerStatus, 'id' | 'matchIndex' | 'state' | 'responsive' | 'awaitsReadmission'>[];
-  /** The address at which the caller fetched this status, if it did so over the network. */
-  readonly address?: Address | undefined;
 }
 
 export interface UnreadyMember {
@@ -96,11 +94,9 @@ export function unreadyMembers(statuses: readonly PolledStatus[], earlier?: Read
     if (claimants.length === 0) return [unreachable(id)];
     // If several processes have this ID, the one with the recorded store is the member.
     const recorded = claimants.filter(({ storeId }) => storeId === stores?.[id]);
-    const address = membership.addresses[id];
-    const problems = (recorded.length > 0 ? recorded : claimants).flatMap((member) => {
-      const isAtAddress = running.some((one) => one.address === address && isSameServer(one, member));
-      return problemOf(member, { leader, baseline, stores, isAtAddress }) ?? [];
-    });
+    const problems = (recorded.length > 0 ? recorded : claimants).flatMap(
+      (member) => problemOf(member, { leader, baseline, stores }) ?? [],
+    );
     return problems.slice(0, 1).map(({ reason, text }) => ({ id, reason, message: `node ${id} ${text}` }));
   });
   // A leader that has removed itself is about to step down.
@@ -115,8 +111,6 @@ interface Evidence {
   readonly leader: PolledStatus;
   readonly baseline: ReadinessBaseline;
   readonly stores: PolledStatus['stores'];
-  /** Whether the caller has reached the member at its recorded address. */
-  readonly isAtAddress: boolean;
 }
 
 interface Problem {
@@ -124,7 +118,7 @@ interface Problem {
   readonly text: string;
 }
 
-function problemOf(member: PolledStatus, { leader, baseline, stores, isAtAddress }: Evidence): Problem | undefined {
+function problemOf(member: PolledStatus, { leader, baseline, stores }: Evidence): Problem | undefined {
   const { id, storeId, appliedIndex, autopilot } = member;
   const { membership } = leader;
   const peer = leader.peers.find((one) => one.id === id);
@@ -157,9 +151,8 @@ function problemOf(member: PolledStatus, { leader, baseline, stores, isAtAddress
   // Some storage backends have no store ID.
   if (stores !== undefined && storeId !== '' && stores[id] !== storeId)
     return { reason: 'store_not_recorded', text: 'has a store ID that the membership does not record yet' };
-  // The leader never records another address of a member that still responds at the recorded one.
   const movedTo = leader.reachedAt?.[id];
-  if (movedTo !== undefined && !isAtAddress)
+  if (movedTo !== undefined)
     return { reason: 'move_not_recorded', text: `is at ${movedTo}, but recorded at ${membership.addresses[id]}` };
   return undefined;
 }
@@ -182,8 +175,4 @@ function unreachable(id: NodeId): UnreadyMember {
 
 function membersOf({ membership: { voters, outgoing, learners } }: PolledStatus): NodeId[] {
   return [...new Set([...voters, ...outgoing, ...learners])];
-}
-
-function isSameServer(a: PolledStatus, b: PolledStatus): boolean {
-  return a.id === b.id && a.storeId === b.storeId;
 }

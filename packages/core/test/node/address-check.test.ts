@@ -183,6 +183,18 @@ test('a briefly unreachable member keeps its address', async () => {
   expect([probed, addressesOf()['3']]).toEqual([['127.0.0.1:7003'], '127.0.0.1:7003']);
 });
 
+test('the status lists a member at another address until its recorded address is known to work too', async () => {
+  await start();
+  const { node } = cluster.member('1');
+  listeners.set('127.0.0.1:7003', { id: '3', storeId: cluster.member('3').node.status().storeId });
+  found.set('3', 'alias:3');
+  expect(node.status().reachedAt).toEqual({ 3: 'alias:3' });
+  await cluster.clock.advance(1000);
+  expect(node.status().reachedAt).toBeUndefined();
+  found.set('3', 'new:3');
+  expect(node.status().reachedAt).toEqual({ 3: 'new:3' });
+});
+
 test("a node with the same id but a different storage id does not change the member's address", async () => {
   await start({ readmitWiped: false });
   const again = await cluster.recreate('3', {}, tappedStorage(memoryStorage(), { hasIdentity: true }));

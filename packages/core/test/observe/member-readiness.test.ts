@@ -59,11 +59,6 @@ test.each<[string, PolledStatus[]]>([
   ['every instance with discovery has joined', withThird({ autopilot: { ...discovery, phase: 'member' } })],
   ['a server that is not a member responds too', [follower('4', { leaderId: undefined }), ...withThird({})]],
   ["another process has a member's ID", [...withThird({}), follower('3', { storeId: 'other', term: 0 })]],
-  ['a member is reached through a port mapping', withThird({ address: 'outside:3' })],
-  [
-    'the leader uses a second address of a member that responds at its recorded one',
-    withThird({ address: 'a:3' }, leader({ reachedAt: { 3: 'b:3' } })),
-  ],
 ])('is ready if %s', (_, statuses) => {
   expect(reasons(statuses)).toEqual([]);
 });
@@ -104,7 +99,7 @@ test.each<[string, PolledStatus[], string[]]>([
   ["the leader lacks a member's acknowledgment", withLeader({}, { matchIndex: 9 }), ['3 catching_up']],
   ['a store is not recorded', withLeader({ stores: { 1: 's1', 2: 's2' } }), ['3 store_not_recorded']],
   ['another store is recorded', withThird({ storeId: 'new' }), ['3 store_not_recorded']],
-  ['a member has moved', withThird({ address: 'b:3' }, leader({ reachedAt: { 3: 'b:3' } })), ['3 move_not_recorded']],
+  ['a member has moved', withThird({}, leader({ reachedAt: { 3: 'b:3' } })), ['3 move_not_recorded']],
   ['the leader has moved', withLeader({ reachedAt: { 1: 'b:1' } }), ['1 move_not_recorded']],
 ])('is not ready if %s', (_, statuses, expected) => {
   expect(reasons(statuses)).toEqual(expected);
