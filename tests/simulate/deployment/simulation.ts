@@ -1,5 +1,4 @@
 import type { NodeId } from '@raft/core';
-import { realTime } from '@raft/core/internal';
 import { loadDiscovery } from '@raft/member/internal';
 import { SituationCounter } from '../../../packages/testkit/src/simulator/shared/coverage.js';
 import { checkOptions } from '../../../packages/testkit/src/simulator/shared/options.js';
@@ -7,6 +6,7 @@ import type { RunOptions, RunResult } from '../../../packages/testkit/src/simula
 import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { Trace } from '../../../packages/testkit/src/simulator/shared/trace.js';
 import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import { runUntil } from '../run-until.js';
 import { hasTrueStatus } from './checks/status.js';
 import { Client } from './client.js';
 import { discoveryFaults } from './platform/discovery.js';
@@ -16,9 +16,6 @@ import { openings } from './scenarios/openings.js';
 import { beginDeploy, deploySituations, finishDeploys } from './scenarios/versions.js';
 import { World } from './world.js';
 import type { Scenario } from './world.js';
-
-/** A run that takes longer than this in virtual time is waiting for something that never happens. */
-const MAX_RUN_MS = 2_400_000;
 
 export function deploymentCoverage({ app, family, storage }: Choices): SituationCounter {
   if (app === 'versioned') return new SituationCounter(deploySituations, []);
@@ -65,25 +62,6 @@ export async function simulateDeployment(options: RunOptions, fixed?: Choices, s
     plannedFaults: profile.faults.length,
     log: world.trace.lines ?? [],
   };
-}
-
-/** Runs one event per event-loop iteration, so that all promises settle before virtual time advances. */
-function runUntil(world: World, end: Promise<void>): Promise<void> {
-  let hasEnded = false;
-  void end.catch((error: unknown) => world.violated(error)).then(() => (hasEnded = true));
-  return new Promise((resolve) => {
-    const step = (): void => {
-      if (hasEnded || world.violation !== undefined) return resolve();
-      try {
-        must(world.agenda.isDue(MAX_RUN_MS), () => 'the run does not end');
-        world.agenda.runNext();
-      } catch (error) {
-        world.violated(error);
-      }
-      realTime.setImmediate(step);
-    };
-    realTime.setImmediate(step);
-  });
 }
 
 async function keepCalling(world: World): Promise<never> {
