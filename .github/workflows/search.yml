@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         arguments:
-          - --level core --level node --level recovery --demand-coverage
+          - --level core --level node --level recovery --level operator --demand-coverage
           - --level node-versions --level node-tables --level rows --level membership-versions --demand-coverage
           - --level membership --level directory --level scratch --level memory --level node-edits --level checkpoints
           # These tests run on the real clock, so they need spare cores.

@@ -3,6 +3,8 @@ import type { Level, Levels } from '../../packages/testkit/src/simulator/batch/l
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
+import { drawOperatorProfile } from './operator/draw.js';
+import { operatorCoverage, simulateOperator } from './operator/simulation.js';
 
 const deployment = (fixed: Choices): Level => ({
   simulate: (options) => simulateDeployment(options, fixed),
@@ -18,4 +20,5 @@ export const levels: Levels = {
   scratch: deployment({ storage: 'scratch' }),
   memory: deployment({ storage: 'memory' }),
   'membership-versions': deployment({ app: 'versioned' }),
+  operator: { simulate: simulateOperator, drawProfile: drawOperatorProfile, coverage: operatorCoverage },
 };
