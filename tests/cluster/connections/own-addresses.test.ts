@@ -186,6 +186,20 @@ test('a member with a new disk replaces one whose pipes stayed open after a powe
     await application.expectAllWrites(lost);
   }));
 
+test('a member is replaced at a new address right after a power loss, before its connection has timed out', () =>
+  run({}, async ({ application, found, world }) => {
+    const [leader, lost] = await found();
+    await lost.stop('powerLoss');
+    lost.replaceDisk();
+    lost.address = world.network.newAddress();
+    await lost.start();
+    const change = { addresses: addressesOf([lost]) };
+    expect(await leader.call((node) => node.changeMembership(change, { timeoutMs: 60_000 }))).toMatchObject({
+      code: 'ok',
+    });
+    await application.expectAllWrites(lost);
+  }));
+
 test('a process with an empty disk does not displace an idle member', () =>
   run({ quiesce: true }, async ({ found, log, world }) => {
     const [, member] = await found();

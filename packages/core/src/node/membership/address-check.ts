@@ -1,13 +1,13 @@
 import { membersOf } from '../../consensus/configuration.js';
+import type { Raft } from '../../consensus/raft.js';
 import { ChannelError, InvalidArgumentError, MembershipError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import { validateMemberVersion } from '../commands/command-versions.js';
 import type { MemberIdentity, Transport } from '../../transport.js';
 import type { Address, Configuration, GroupId, NodeId } from '../../types.js';
 import { describeWipe } from '../../util/remedies.js';
+import { hasResponded, MAX_WAIT_MS } from './quorum-check.js';
 
-/** How long to wait for a starting node to listen. The wait is also capped at half of the caller's timeout. */
-export const MAX_WAIT_MS = 5000;
 const RETRY_DELAY_MS = 200;
 const NOT_PROBED = 'not probed yet';
 const UPGRADE = 'start it with the same version as the cluster';
@@ -31,31 +31,31 @@ export class AddressCheck {
   readonly #addresses: Readonly<Record<NodeId, Address>>;
   readonly #configuration: Configuration;
   readonly #deadline: number;
-  readonly #isPresent: (id: NodeId) => boolean;
+  readonly #raft: Raft;
   readonly #host: AddressCheckHost;
+  /** Members that still seem to be connected, although another store has responded at the new address. */
+  readonly #contested = new Set<NodeId>();
+  /** The heartbeat round that shows whether they really are. */
+  #round: number | undefined;
+  #now: number;
   #inflight = 0;
   #rejection: RaftError | undefined;
 
-  /**
-   * Probes the `addresses` that differ from those in `configuration`. `isPresent` returns whether a member is currently
-   * active with its recorded storage.
-   */
+  /** Probes the `addresses` that differ from those in the configuration. */
   constructor(
     addresses: Readonly<Record<NodeId, Address>>,
-    configuration: Configuration,
-    {
-      now,
-      timeoutMs,
-      isPresent,
-    }: { readonly now: number; readonly timeoutMs: number; readonly isPresent: (id: NodeId) => boolean },
+    raft: Raft,
+    { now, timeoutMs }: { readonly now: number; readonly timeoutMs: number },
     host: AddressCheckHost,
   ) {
+    const { configuration } = raft;
     const added = Object.entries(addresses).filter(([id, address]) => configuration.addresses[id] !== address);
     this.#missing = new Map(added.map(([id]) => [id, NOT_PROBED]));
     this.#addresses = addresses;
     this.#configuration = configuration;
     this.#deadline = now + Math.min(MAX_WAIT_MS, timeoutMs / 2);
-    this.#isPresent = isPresent;
+    this.#raft = raft;
+    this.#now = now;
     this.#host = host;
     if (host.transport.probe !== undefined) this.#probeAll();
     else this.#missing.clear();
@@ -68,13 +68,25 @@ export class AddressCheck {
 
   /** Returns true once all members have responded, an error if the check failed, or undefined while it is pending. */
   step(now: number): true | RaftError | undefined {
+    this.#now = now;
     if (this.#missing.size === 0) return true;
     if (this.#rejection !== undefined) return this.#rejection;
+    if (this.#isOriginalAlive(now)) return this.#unreachable();
     if (this.#inflight > 0) return undefined;
     if (now >= this.#deadline) return this.#unreachable();
     if (this.retryAt === Number.POSITIVE_INFINITY) this.retryAt = Math.min(now + RETRY_DELAY_MS, this.#deadline);
     else if (now >= this.retryAt) this.#probeAll();
     return undefined;
+  }
+
+  /**
+   * A connection outlives a machine that has lost power by seconds, so only a new response proves that the member still
+   * runs. Without one, the probes continue until the connection has timed out.
+   */
+  #isOriginalAlive(now: number): boolean {
+    if (this.#contested.size === 0) return false;
+    const round = (this.#round ??= this.#raft.startHeartbeatRound(now));
+    return [...this.#contested].some((id) => hasResponded(this.#raft, id, round));
   }
 
   #probeAll(): void {
@@ -89,11 +101,15 @@ export class AddressCheck {
     const { groupId, transport, scheduleStep } = this.#host;
     try {
       const identity = (await transport.probe?.(address, id))?.get(groupId);
-      const reason = this.#foreignData(id, address, identity) ?? this.#otherStorage(id, address, identity);
+      const reason = this.#foreignData(id, address, identity);
+      const contest = this.#otherStorage(id, address, identity);
+      if (contest === undefined) this.#contested.delete(id);
+      else this.#contested.add(id);
       const tooOld =
         identity && validateMemberVersion({ id, commandVersion: identity.commandVersion }, this.#configuration);
       if (tooOld !== undefined) this.#rejection = tooOld;
       else if (reason !== undefined) this.#reject(id, reason);
+      else if (contest !== undefined) this.#missing.set(id, contest);
       else if (this.#isUnknown(id, identity))
         this.#missing.set(id, `${address} did not report which cluster its data belongs to; ${UPGRADE}`);
       else this.#missing.delete(id);
@@ -134,11 +150,13 @@ export class AddressCheck {
     return identity === undefined && clusterUuid !== undefined && !membersOf(this.#configuration).has(id);
   }
 
-  /** Rejects a node that has a member's ID but a different store ID, while the real member is still connected. */
+  /** Describes a node that has a member's ID but a different store ID, while the real member seems to be connected. */
   #otherStorage(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const [recorded = '', found = ''] = [this.#configuration.stores[id], identity?.storeId];
     const endpoint = this.#host.transport.reachedAt?.(id);
-    const isPresent = endpoint !== undefined || this.#isPresent(id);
+    const raft = this.#raft;
+    const isResponsive = raft.isResponsive(id, this.#now) && raft.progress.get(id)?.hasOtherStorage === false;
+    const isPresent = endpoint !== undefined || id === raft.leaderId || isResponsive;
     if (recorded === '' || found === '' || recorded === found || !isPresent) return undefined;
     const where = endpoint ?? this.#configuration.addresses[id];
     return `${address} has a different storage id than the existing member at ${where}`;
