@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
 import { launch } from './programs.js';
 import type { RunningProgram } from './programs.js';
@@ -7,6 +8,8 @@ export interface Host {
   readonly address: string;
   /** Starts a process in the host's network. The process and its descendants are killed when the test ends. */
   start(...command: string[]): RunningProgram;
+  /** Takes the host off the network, so that its address no longer responds. */
+  disconnect(): void;
 }
 
 export const buildah = (...args: string[]): string => execFileSync('buildah', args, { encoding: 'utf8' }).trim();
@@ -25,7 +28,11 @@ export function isolatedNetwork(): () => Host {
     ip(`-n ${hub} link add name ${link} up master hub type veth peer name eth0 netns ${namespace}`);
     ip(`-n ${namespace} address add ${address}/24 dev eth0`);
     for (const device of ['lo', 'eth0']) ip(`-n ${namespace} link set ${device} up`);
-    return { address, start: (...command) => startIn(namespace, command) };
+    return {
+      address,
+      start: (...command) => startIn(namespace, command),
+      disconnect: () => ip(`-n ${namespace} link set eth0 down`),
+    };
   };
 }
 
@@ -46,6 +53,14 @@ function startIn(namespace: string, command: readonly string[]): RunningProgram 
   });
   return program;
 }
+
+/** Sends SIGTERM to a process that a {@link Host} has started. */
+export function terminate({ pid }: RunningProgram): void {
+  // Skip `unshare`, which does not forward the signal, and `timeout`, which forwards it twice.
+  process.kill(childOf(childOf(pid)), 'SIGTERM');
+}
+
+const childOf = (pid: number): number => Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
 
 /** Creates a container for the duration of the test, and returns the command prefix that runs a process in it. */
 export function container(image: string, volumes: readonly string[]): string[] {

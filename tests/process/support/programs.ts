@@ -66,7 +66,7 @@ export function startLine(line: string, options: RunOptions = {}): RunningProgra
   return launch('/bin/sh', ['-c', [...aliases, line].join('\n')], options);
 }
 
-function fileOf(name: ProgramName, root: string = here): string {
+export function fileOf(name: ProgramName, root: string = here): string {
   const file = join(root, programs[name]);
   if (existsSync(file)) return file;
   throw new Error(`${file} does not exist; run "pnpm build", then run the tests again`);
