@@ -47,7 +47,7 @@ const network = {
   transportName: choice('transport', 'Transport for peers and clients', transportNames, { default: 'grpc' }),
   listen: text('listen', 'host:port to listen on', { defaultDescription: 'own address in --peers' }),
   advertise: text('advertise', 'host:port at which peers reach this node', {
-    defaultDescription: 'own address in --peers, or --listen',
+    defaultDescription: 'own address in --peers, --listen or the membership',
   }),
   etcdListen: text('etcd-listen', 'host:port for etcd v3 clients, over gRPC and JSON'),
 };
