@@ -177,6 +177,28 @@ test('two members that move at the same time find each other through the third',
     for (const server of [first, second]) await application.expectAllWrites(server);
   }));
 
+test('after a move, the old address is not tried again, where a silent machine would delay the reconnection', () =>
+  run({}, async ({ change, expectRecorded, found, join, log, world }) => {
+    const [, other] = await found();
+    const moving = await join();
+    await change({ add: [moving.id], addresses: addressesOf([moving]) });
+    await world.sleep(1000);
+    const old = moving.address;
+    await moving.stop('powerLoss');
+    moving.address = world.network.newAddress();
+    await moving.start();
+    await expectRecorded(moving);
+    // This member gets the old address from the leader, which still has the handshake that listed it.
+    await other.stop('kill');
+    await other.start();
+    await world.sleep(60_000);
+    await moving.stop('kill');
+    await world.sleep(10_000);
+    const failures = log().split(`kill of ${moving.id}`).at(-1)!;
+    expect(failures).toContain(`cannot reach peer ${moving.id} at ${moving.address}`);
+    expect(failures).not.toContain(old);
+  }));
+
 test('a member with a new disk replaces one whose pipes stayed open after a power loss', () =>
   run({}, async ({ application, found }) => {
     const [, lost] = await found();

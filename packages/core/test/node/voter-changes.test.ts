@@ -136,7 +136,7 @@ describe('a newcomer that has not applied the log', () => {
     expect(outcome.value).toMatchObject({ voters: ['2'] });
   });
 
-  test.each(['a new id', 'a new id and a restart', 'an emptied disk'])(
+  test.each(['a new id', 'an emptied disk'])(
     'does not delay a change that does not need it, and does not count after its promotion: %s',
     async (kind) => {
       await start();
@@ -150,10 +150,6 @@ describe('a newcomer that has not applied the log', () => {
       }
       await cluster.clock.advance(300);
       expect(membership()).toMatchObject({ voters: ['1', '2', id], outgoing: [] });
-      if (kind.endsWith('restart')) {
-        const stateMachine = recorder(async (entries) => void (await held.stateMachine.apply(entries)));
-        await (await cluster.recreate(id, { bootstrap: undefined, stateMachine })).node.start();
-      }
       const outcome = request({ remove: ['2'] }, { timeoutMs: 60_000 });
       await cluster.clock.advance(10_000);
       expect(membership().voters).toEqual(['1', '2', id]);
@@ -163,10 +159,26 @@ describe('a newcomer that has not applied the log', () => {
     },
   );
 
-  test('is not confused with an old voter that replays its log after a restart', async () => {
-    await start();
+  test('stays one if it restarts as a learner', async () => {
+    await start({ ids: ['1'] });
+    await cluster.join('2');
+    await change({ learners: ['2'], addresses: { 2: 'new:2' } });
+    await cluster.clock.advance(1000);
     const { stateMachine, finish } = heldMachine();
-    await (await cluster.recreate('3', { stateMachine })).node.start();
+    await (await cluster.recreate('2', { bootstrap: undefined, stateMachine })).node.start();
+    request({ add: ['2'] });
+    await cluster.clock.advance(3000);
+    expect(membership().voters).toEqual(['1']);
+    finish();
+  });
+
+  test('is not confused with a voter that was added earlier, and replays its log after a restart', async () => {
+    await start({ ids: ['1', '2'] });
+    await cluster.join('3');
+    await change(adding('3'));
+    await cluster.clock.advance(1000);
+    const { stateMachine, finish } = heldMachine();
+    await (await cluster.recreate('3', { bootstrap: undefined, stateMachine })).node.start();
     await change({ remove: ['2'] });
     finish();
   });
@@ -313,6 +325,24 @@ describe('a node that is added again', () => {
       expect(removals(member)).toBe(0);
     },
   );
+});
+
+test('a removed node that returns too late to receive the whole log still learns of its removal', async () => {
+  await start({ options: { maxMessageBytes: 1024 } });
+  await cluster.member('3').node.stop();
+  await change({ remove: ['3'] });
+  const { index } = membership();
+  for (let count = 0; count < 20; count++) watch(leader().propose('x'.repeat(900)));
+  await cluster.clock.advance(10);
+  cluster.network.block(
+    (message) => message.to === '3' && 'entries' in message && (message.entries[0]?.index ?? 0) > index + 5,
+  );
+  const { node } = await cluster.recreate('3');
+  await node.start();
+  await cluster.clock.until(() => node.status().commitIndex >= index, 'the removal arrives');
+  expect(node.status().removed).toBe(false);
+  await cluster.clock.advance(2000);
+  expect(node.status().removed).toBe(true);
 });
 
 test('a voter that has lost its disk and is then removed reports that', async () => {

@@ -7,9 +7,11 @@ import type { Follower, RaftState } from '../state.js';
 
 /**
  * Whether this node has not yet applied the entry that admitted it with its current storage. The leader does not let a
- * change of the voters depend on such a node. The result follows from the log, so it survives a promotion and a restart.
+ * change of the voters depend on such a node. That holds after its promotion too. A voter that restarts cannot tell
+ * whether it had applied the entry before, so it is exempt, or its replay would delay changes.
  */
-export function isNewcomer({ appliedIndex, configuration, configurations, id }: RaftState): boolean {
+export function isNewcomer({ appliedIndex, configuration, configurations, id, startedAsVoter }: RaftState): boolean {
+  if (startedAsVoter) return false;
   const applied = configurations.at(appliedIndex).configuration;
   const isMember = isVoter(applied, id) || applied.learners.includes(id);
   return !isMember || applied.stores[id] !== configuration.stores[id];
@@ -28,15 +30,28 @@ export function recordLeaderLog(state: Follower, { entries, leaderCommit, prevLo
 
 /** Reports a committed configuration that removes this node, unless a later entry may add it again. */
 export function reportRemoval(state: RaftState): void {
-  const { configurationIndex, configurations, follower, id, leaderIndex, log, options } = state;
+  const { configurationIndex, leaderIndex, log } = state;
   if (configurationIndex > log.commitIndex || configurationIndex === state.removalCheckedAt) return;
   if (log.lastIndex < leaderIndex) return;
   state.removalCheckedAt = configurationIndex;
+  if (isRemovedInLog(state)) state.rareEffects.removed = configurationIndex;
+}
+
+/**
+ * Whether `reportRemoval` is waiting for the rest of the leader's log. A leader soon stops sending to a removed node, so
+ * if it falls silent, the node asks the voters, which tell a nonmember that it was removed (`missing-votes.ts`).
+ */
+export function isRemovalUnconfirmed(state: RaftState): boolean {
+  const { configurationIndex, leaderIndex, log, removalCheckedAt } = state;
+  if (log.lastIndex >= leaderIndex || configurationIndex > log.commitIndex) return false;
+  return configurationIndex !== removalCheckedAt && isRemovedInLog(state);
+}
+
+function isRemovedInLog({ configurationIndex, configurations, follower, id, options }: RaftState): boolean {
   // Require an earlier membership, because a node that is about to join is also missing from the configuration.
   const last = configurations.since(0).findLast(({ configuration }) => membersOf(configuration).has(id));
-  if (last === undefined || last.index === configurationIndex) return;
+  if (last === undefined || last.index === configurationIndex) return false;
   // A removal from before the leader's first contact is that of an earlier node with this ID, unless the store is the same.
   const isOwn = options.storeId === '' || last.configuration.stores[id] === options.storeId;
-  const isLater = configurationIndex > (follower?.firstCommit ?? Number.POSITIVE_INFINITY);
-  if (isOwn || isLater) state.rareEffects.removed = configurationIndex;
+  return isOwn || configurationIndex > (follower?.firstCommit ?? Number.POSITIVE_INFINITY);
 }

@@ -5,6 +5,7 @@ import { sendHeartbeats } from '../heartbeats.js';
 import { startHeartbeatRound } from '../leader.js';
 import { replyWithTerm, sendAppends } from '../replication.js';
 import type { Leader, RaftState } from '../state.js';
+import { isRemovalUnconfirmed } from './newcomers.js';
 import { forgetStatedTimeout } from './idle-heartbeats.js';
 import { leavesCampaignToOthers } from './priority.js';
 import {
@@ -113,6 +114,7 @@ export function probeUnreachable(state: Leader): void {
 export function needsLeader(state: RaftState): boolean {
   const { configuration, founding, id, leaderId, options, removedBy } = state;
   if (founding !== undefined || removedBy !== undefined || isQuiescent(state)) return false;
+  if (isRemovalUnconfirmed(state)) return true;
   if (mustAskLeader(state) || (leavesCampaignToOthers(state) && canCampaign(state))) return true;
   return options.quiesce && leaderId === undefined && state.isHardStateDurable && membersOf(configuration).has(id);
 }
