@@ -91,7 +91,8 @@ export class Incidents {
       });
       this.#events.emit('wiped', { id });
     }
-    if (removed !== undefined) {
+    // A voter may report the removal before this node's own log confirms it.
+    if (removed !== undefined && !this.isRemoved) {
       this.isRemoved = true;
       const message = `entry ${removed} removed this node from the cluster`;
       // A managed node has either asked to leave or joins again.

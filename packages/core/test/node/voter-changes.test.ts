@@ -345,6 +345,52 @@ test('a removed node that returns too late to receive the whole log still learns
   expect(node.status().removed).toBe(true);
 });
 
+test('a removed node reports its removal once if a voter tells it, and the rest of the log arrives later', async () => {
+  await start({ options: { maxMessageBytes: 1024 } });
+  await cluster.member('3').node.stop();
+  await change({ remove: ['3'] });
+  const { index } = membership();
+  for (let count = 0; count < 20; count++) watch(leader().propose('x'.repeat(900)));
+  await cluster.clock.advance(10);
+  const held: Message[] = [];
+  const unblock = cluster.network.block(
+    (message) =>
+      message.to === '3' &&
+      'entries' in message &&
+      (message.entries[0]?.index ?? 0) > index + 5 &&
+      held.push(message) > 0,
+  );
+  const { node, logEvents } = await cluster.recreate('3');
+  await node.start();
+  await cluster.clock.advance(2000);
+  unblock();
+  cluster.transport('1').send(leader().status().groupId, held);
+  await cluster.clock.advance(100);
+  expect(node.status().lastIndex).toBe(leader().status().lastIndex);
+  expect(logEvents.filter((event) => event === 'removed')).toHaveLength(1);
+});
+
+test('a former voter does not tell a node that looks for the leader that it was removed', async () => {
+  await start();
+  await change({ remove: ['3'] });
+  await change({ remove: ['2'] });
+  await cluster.clock.advance(2000);
+  const { groupId, term } = leader().status();
+  const query = { type: 'requestVote', from: '3', term, preVote: true, leaderQuery: true } as const;
+  const rest = { transfer: false, lastLogIndex: 1, lastLogTerm: 1, storeId: cluster.member('3').node.status().storeId };
+  cluster.transport('3').send(
+    groupId,
+    ['1', '2'].map((to) => ({ ...query, ...rest, to })),
+  );
+  await cluster.clock.advance(10);
+  const reports = (id: NodeId) =>
+    cluster
+      .member(id)
+      .sends.flat()
+      .some((message) => 'removedBy' in message);
+  expect([reports('1'), reports('2')]).toEqual([true, false]);
+});
+
 test('a voter that has lost its disk and is then removed reports that', async () => {
   await start({ options: { readmitWiped: false } });
   const empty = await restartEmpty('3');

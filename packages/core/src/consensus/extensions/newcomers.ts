@@ -7,8 +7,8 @@ import type { Follower, RaftState } from '../state.js';
 
 /**
  * Whether this node has not yet applied the entry that admitted it with its current storage. The leader does not let a
- * change of the voters depend on such a node. That holds after its promotion too. A voter that restarts cannot tell
- * whether it had applied the entry before, so it is exempt, or its replay would delay changes.
+ * change of the voters depend on such a node. That holds after its promotion too. A node that restarts as a voter
+ * is not a newcomer, because its replay would otherwise delay changes.
  */
 export function isNewcomer({ appliedIndex, configuration, configurations, id, startedAsVoter }: RaftState): boolean {
   if (startedAsVoter) return false;
