@@ -1,7 +1,9 @@
 import { InvalidArgumentError } from '../errors.js';
+import { primitiveKeyOf } from '../node/machine/sharing.js';
 import type { MachineTraits } from '../node/machine/traits.js';
 import { isObject, prototypeOf } from '../serializer/objects.js';
 import { warnOfMisspeltOptions } from '../util/check-options.js';
+import type { Format } from './format.js';
 import type { AnyDefinition } from './model.js';
 
 const fields: Record<Exclude<keyof AnyDefinition, 'stopIfResultsDiffer'>, true> = {
@@ -60,9 +62,24 @@ export function checkReservedNames({ commands, queries }: AnyDefinition, allowed
     throw new InvalidArgumentError(`invalid function name ${reserved}: names that start with $ are reserved`);
 }
 
-/** The traits that all definitions have in common. `commands` includes the built-in ones. */
-export function definitionTraits(definition: object, commands: object): Omit<MachineTraits, 'identity'> {
+/** The traits that all definitions have in common. `commands` and `queries` include the built-in ones. */
+export function definitionTraits(
+  definition: object,
+  { commands, queries }: { readonly commands: object; readonly queries: object },
+  activeFormat: () => Format,
+): Omit<MachineTraits, 'identity'> {
   return {
+    queryNameOf(query) {
+      const name: unknown = Array.isArray(query) ? query[0] : undefined;
+      return typeof name === 'string' && Object.hasOwn(queries, name) ? name : undefined;
+    },
+    sharing: {
+      keyOf: primitiveKeyOf,
+      copier() {
+        const format = activeFormat();
+        return (answer) => format.copy(answer, 'the result of a query');
+      },
+    },
     hasCheapCalls: true,
     commandNames: {
       all: Object.keys(commands),

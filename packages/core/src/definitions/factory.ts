@@ -51,7 +51,7 @@ function createMachine(model: Model): object {
     ...(store.digest && { digest: store.digest }),
   };
   offerTraits(machine, {
-    ...definitionTraits(definition, commands),
+    ...definitionTraits(definition, model, () => format),
     initial,
     limitedDigest: store.digest ? undefined : (limit) => ({ snapshot: () => store.limitedSnapshot(limit) }),
     valueDigest: store.valueDigest,

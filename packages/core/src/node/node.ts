@@ -18,6 +18,7 @@ import { Instruments } from '../observe/instruments.js';
 import type { CommandVersions, StateMachineCodecs } from '../state-machine.js';
 import type { Restored, Storage } from '../storage.js';
 import { describeThrown } from '../util/thrown.js';
+import { BUDGET_MS, WorkQueue } from '../util/work-queue.js';
 import type { Transport } from '../transport.js';
 import { EntryType } from '../types.js';
 import type { LogIndex, NodeId } from '../types.js';
@@ -57,7 +58,6 @@ import { checkChange, checkMembershipOptions } from './membership/validate-chang
 import { checkEventName, checkProposeOptions } from './options/call-arguments.js';
 import { checkLevelFields } from './options/read-level.js';
 import type { NodeSettings, RaftNodeOptions } from './options/options.js';
-import { Subscription } from './reads/subscription.js';
 import { onErrorOf } from './reads/subscription-options.js';
 import { Subscriptions } from './reads/subscriptions.js';
 import { validateLevel } from './reads/validate-level.js';
@@ -77,6 +77,9 @@ import { prepareStartup } from './start/startup.js';
 import type { Startup } from './starting.js';
 import { statusOf } from './status.js';
 import { prepareStop } from './prepare-stop.js';
+
+/** Milliseconds for which a stopping node delivers the results that are still queued. */
+const DRAIN_MS = 500;
 
 /** The node returned by `createNode`. It handles startup and shutdown, and passes API calls to the {@link Driver}. */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
@@ -102,6 +105,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   readonly #sessionCalls: SessionCalls<Command, Result>;
   readonly #jobs: LeaderJobs;
   readonly #subscriptions: Subscriptions<Answer>;
+  readonly #readQueue: WorkQueue;
 
   #state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   #isManaged = false;
@@ -188,7 +192,16 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       graceMs: () => raft.electionTimeoutMs.max,
       scheduleStep: () => this.#driver?.steps.schedule(),
     });
-    this.#subscriptions = new Subscriptions(traits);
+    // Reads do not merge as reruns do, so a queue that got less time than the budget might never end.
+    this.#readQueue = new WorkQueue(clock, { minSliceMs: BUDGET_MS });
+    this.#subscriptions = new Subscriptions(traits, {
+      clock,
+      logger,
+      inContext: this.#lease.inContext,
+      barrier: (signal) => this.barrier({ signal }),
+      isApplying: () => this.#driver?.isApplying === true,
+      query: (query, later) => this.#driver!.query(query as Query, later),
+    });
     this.#events.on('applied', () => this.#subscriptions.refresh());
     this.#sessionCalls = new SessionCalls(
       {
@@ -265,6 +278,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
         incidents: this.#incidents,
         overload: this.#instruments.overload,
         jobs: this.#jobs,
+        readQueue: this.#readQueue,
         status: () => this.status(),
         closeSession: (id, options) => this.closeSession(id, options),
         failed: (what, error) => this.#fail(what, error),
@@ -305,6 +319,9 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (this.#handover !== undefined) this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
+    const until = this.#options.clock.now() + DRAIN_MS;
+    this.#subscriptions.drain(until);
+    this.#readQueue.workUntil(until);
     try {
       await this.#close({ isClean: true });
     } finally {
@@ -484,18 +501,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
   ): () => void {
     checkType('listener', listener, 'function');
     if (this.#state === 'stopped') throw this.#stoppedError(false);
-    const { clock, logger } = this.#options;
-    const subscription: Subscription<Answer> = new Subscription<Answer>({
-      clock,
-      logger,
-      listener: bindContext(listener),
-      onError: onErrorOf(options, logger),
-      barrier: (signal) => this.barrier({ signal }),
-      query: () => this.#subscriptions.run(query, subscription, () => this.#driver!.query(query)),
-    });
-    const unsubscribe = this.#subscriptions.add(query, subscription);
+    const onError = onErrorOf(options, this.#options.logger);
+    const subscription = this.#subscriptions.add(query, { listener: bindContext(listener), onError });
     if (this.#state === 'running') subscription.start();
-    return unsubscribe;
+    return () => this.#subscriptions.delete(subscription);
   }
 
   whileLeader(job: (context: JobContext) => unknown, ...extra: unknown[]): () => Promise<void> {

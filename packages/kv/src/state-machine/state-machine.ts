@@ -90,7 +90,8 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
       stripInline: stripHistory,
     };
     const isIncremental = new.target === KvStateMachine;
-    offerTraits(this, { attachment, isIncremental, limitedDigest: () => this }, KvStateMachine.prototype);
+    const traits = { attachment, isIncremental, limitedDigest: () => this, isBoundedQuery: () => true };
+    offerTraits(this, traits, KvStateMachine.prototype);
   }
 
   /** Number of keys in the store. */

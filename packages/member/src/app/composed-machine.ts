@@ -87,7 +87,8 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
     this.#app = app;
     const traits = traitsOf(app);
     const versions = commandVersionsOf(traits.versions, given);
-    const { commandNames: names, indexWaits, limitedDigest, pause, rowLog, scopeOf, valueDigest } = traits;
+    const { commandNames: names, indexWaits, limitedDigest, pause, rowLog, valueDigest } = traits;
+    const { queryNameOf, scopeOf, sharing } = traits;
     this.#token = traits.identity;
     this.#changes = traits.changes ?? new Changes();
     const nameOf = (command: unknown): string | undefined => {
@@ -144,6 +145,13 @@ export class ComposedMachine implements StateMachine<Command, Result, KvQuery | 
           mark.every((byte, at) => data[start + at] === byte) ? rowLog.run(data, start + mark.length, context) : data,
       },
       changes: this.#changes,
+      queryNameOf: (query) => (query instanceof AppCall ? queryNameOf?.(query.value) : undefined),
+      sharing: sharing && {
+        ...sharing,
+        keyOf: (query) => (query instanceof AppCall ? sharing.keyOf(query.value) : undefined),
+      },
+      // Locks and watches read the store, so they must not wait behind the application's queries.
+      isBoundedQuery: (query) => !(query instanceof AppCall),
       scopeOf: (query) => (query instanceof AppCall ? (scopeOf?.(query.value) ?? WHOLE_APP) : undefined),
       versions: traits.versions && {
         ...traits.versions,

@@ -175,6 +175,7 @@ export class ServiceContext {
       signal,
       level: granted,
       needsLeader: forward === false && needsLeader(level),
+      mayQueue: true,
     };
     // Only the leader checks the index: a follower may simply lag, and must be able to wait without a leader.
     if (typeof level === 'object' && 'atLeast' in level && this.role.isLeader && !this.history.has(level.atLeast)) {

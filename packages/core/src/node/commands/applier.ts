@@ -102,6 +102,11 @@ export class Applier<Command, Result> {
     return this.#suspectFrom !== 0;
   }
 
+  /** Whether the state machine is in the middle of a batch, as while an asynchronous `apply` waits. */
+  get isApplying(): boolean {
+    return this.#isApplying;
+  }
+
   get #isPaused(): boolean {
     return this.#pausedSince < Number.POSITIVE_INFINITY;
   }

@@ -6,6 +6,7 @@ import type { Changes, Scope } from './changes.js';
 import type { LimitedSource, ValueSource } from './digest-source.js';
 import type { MachineHosts } from './hosts.js';
 import type { RowLog } from './row-log.js';
+import type { Sharing } from './sharing.js';
 import type { IndexWaits } from '../commands/index-waits.js';
 import { KEEP_CODEC, wrapperError } from './versions.js';
 import type { Versions } from './versions.js';
@@ -42,6 +43,11 @@ export interface MachineTraits {
   readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
   /** Whether a query may replace its scope through `changes.startReads`. */
   readonly reportsReads?: boolean | undefined;
+  /** Returns the name of a query, if the definition has a query of that name. */
+  readonly queryNameOf?: ((query: unknown) => string | undefined) | undefined;
+  readonly sharing?: Sharing | undefined;
+  /** Whether the state machine limits the cost of this query itself, so that it need not wait behind other reads. */
+  readonly isBoundedQuery?: ((query: unknown) => boolean) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
   /** Present for a definition with a `version`. */
   readonly versions?: Versions | undefined;
@@ -114,7 +120,12 @@ export function offerTraits(
       ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
       ...(!keeps('snapshot') && { hasTables: undefined }),
       ...(!keeps('apply') && { hasCheapCalls: false }),
-      ...(!keeps('query') && { scopeOf: undefined, reportsReads: false }),
+      ...(!keeps('query') && {
+        scopeOf: undefined,
+        reportsReads: false,
+        sharing: undefined,
+        isBoundedQuery: undefined,
+      }),
     };
     return { ...traits, lost: protections.filter((name) => offered[name] && !traits[name]) };
   };

@@ -3,6 +3,7 @@ import type { Raft } from '../../consensus/raft.js';
 import { AbortedError, TimeoutError } from '../../errors.js';
 import type { NotLeaderError, RaftError } from '../../errors.js';
 import type { LogIndex } from '../../types.js';
+import type { Work, WorkQueue } from '../../util/work-queue.js';
 import type { ReadLevel, ReadOptions } from '../api.js';
 import { LeaderBackoff } from '../calls/leader-backoff.js';
 import type { Expiry, PendingCall, PendingCalls } from '../calls/pending-calls.js';
@@ -16,7 +17,10 @@ const MAX_REQUESTS = 16;
 export interface ReadsHost<Query, Answer> {
   moment(): Moment;
   appliedIndex(): LogIndex;
-  query(query: Query): Answer | Promise<Answer>;
+  /** If the query has to wait, as for a restore, `later` then gets the task that runs it. */
+  query(query: Query, later: (task: () => void) => void): Answer | Promise<Answer>;
+  /** Whether a query is so cheap that it never waits in the queue, where it could be behind thousands of slow ones. */
+  isBounded(query: Query): boolean;
   isLeader(): boolean;
   notLeader(): NotLeaderError;
   /** Explains why no leader is known, or returns undefined if one is. */
@@ -27,12 +31,16 @@ export interface ReadsOptions {
   /** Whether unconfirmed reads wait for a leader and retry, instead of failing. */
   readonly forward: boolean;
   readonly retryDelayMs: number;
+  /** Spreads a burst of queries over several event-loop iterations. */
+  readonly queue: WorkQueue;
 }
 
 /** The options of a read that a service performs for a client. */
 export interface ServedReadOptions extends ReadOptions {
   /** Rejects with `NotLeaderError` if the node loses its leader. Unlike a signal, this costs nothing per read. */
   readonly needsLeader?: boolean;
+  /** By default, a read that has nothing to wait for runs within the call, so that several such reads see one state. */
+  readonly mayQueue?: boolean;
 }
 
 /** A class rather than an object literal, to avoid V8 pretenuring (see `Proposal`). */
@@ -45,7 +53,10 @@ class Read<Query, Answer> {
   request: ReadRequest<Query, Answer> | undefined;
   /** The read index: the query can run once this entry is applied. 0 if the read is not waiting for an index. */
   index: LogIndex = 0;
+  /** Runs the query. Set from when the read is added to the queue until its turn comes. */
+  work: Work | undefined;
   isCancelled = false;
+  hasExpired = false;
 
   constructor(query: Query, needsLeader: boolean) {
     this.query = query;
@@ -65,13 +76,14 @@ interface ReadRequest<Query, Answer> {
 
 /**
  * Tracks reads from the call to the result. The Raft core confirms a read index if the level requires one, the read
- * waits until that index is applied, and then the state machine runs the query.
+ * waits until that index is applied, and then the state machine runs the query. Beyond a time budget, queries are queued.
  */
 export class Reads<Query, Answer> {
   readonly #calls: PendingCalls;
   readonly #host: ReadsHost<Query, Answer>;
   readonly #forward: boolean;
   readonly #backoff: LeaderBackoff;
+  readonly #queue: WorkQueue;
   readonly #freshness = new Freshness();
   /** Requests to send in the next step. */
   readonly #next = new Map<ConfirmedLevel, ReadRequest<Query, Answer>>();
@@ -80,7 +92,8 @@ export class Reads<Query, Answer> {
   readonly #confirmed = new PriorityQueue<Read<Query, Answer>>(({ index }) => index);
   #nextId = 1;
 
-  constructor(calls: PendingCalls, host: ReadsHost<Query, Answer>, { forward, retryDelayMs }: ReadsOptions) {
+  constructor(calls: PendingCalls, host: ReadsHost<Query, Answer>, { forward, retryDelayMs, queue }: ReadsOptions) {
+    this.#queue = queue;
     this.#calls = calls;
     this.#host = host;
     this.#forward = forward;
@@ -95,16 +108,17 @@ export class Reads<Query, Answer> {
   add(query: Query, level: ReadLevel, options: ServedReadOptions, caller: PendingCall<Answer>): void {
     const read = new Read<Query, Answer>(query, options.needsLeader === true);
     read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why));
-    if (level === 'local') this.#runQuery(read);
+    const mayQueue = options.mayQueue === true;
+    if (level === 'local') this.#runQueryAt(read, 0, mayQueue);
     else if (level === 'linearizable' || level === 'lease') join(this.#nextRequest(level), read);
-    else if ('atLeast' in level) this.#runQueryAt(read, level.atLeast);
-    else this.#addBounded(read, before(this.#host.moment(), level.boundedStalenessMs));
+    else if ('atLeast' in level) this.#runQueryAt(read, level.atLeast, mayQueue);
+    else this.#addBounded(read, before(this.#host.moment(), level.boundedStalenessMs), mayQueue);
   }
 
   /** Serves a bounded-staleness read from any read index requested after `since`, requesting one only if necessary. */
-  #addBounded(read: Read<Query, Answer>, since: Moment): void {
+  #addBounded(read: Read<Query, Answer>, since: Moment, mayQueue: boolean): void {
     const index = this.#freshness.indexSince(since);
-    if (index !== undefined) return this.#runQueryAt(read, index);
+    if (index !== undefined) return this.#runQueryAt(read, index, mayQueue);
     for (const request of this.#inflight.values()) {
       if (request.level === 'linearizable' && isAfter(request.requestedAt, since)) return join(request, read);
     }
@@ -158,7 +172,7 @@ export class Reads<Query, Answer> {
   #confirm({ level, reads, requestedAt }: ReadRequest<Query, Answer>, index: LogIndex): void {
     // Ignore lease confirmations: they depend on other nodes' clocks, which bounded-staleness reads must not.
     if (level === 'linearizable') this.#freshness.confirmed({ requestedAt, index });
-    for (const read of reads) this.#runQueryAt(read, index);
+    for (const read of reads) this.#runQueryAt(read, index, true);
   }
 
   #rejected(request: ReadRequest<Query, Answer>, raft: Raft, now: number): void {
@@ -174,9 +188,9 @@ export class Reads<Query, Answer> {
     for (const read of request.reads) join(next, read);
   }
 
-  #runQueryAt(read: Read<Query, Answer>, index: LogIndex): void {
+  #runQueryAt(read: Read<Query, Answer>, index: LogIndex, mayQueue: boolean): void {
     read.request = undefined;
-    if (index <= this.#host.appliedIndex()) return this.#runQuery(read);
+    if (index <= this.#host.appliedIndex()) return mayQueue ? this.#release(read) : this.#runQuery(read);
     read.index = index;
     this.#confirmed.add(read);
   }
@@ -185,13 +199,31 @@ export class Reads<Query, Answer> {
     this.#freshness.applied(appliedIndex);
     for (let read = this.#confirmed.take(appliedIndex); read !== undefined; read = this.#confirmed.take(appliedIndex)) {
       read.index = 0;
-      this.#runQuery(read);
+      this.#release(read);
     }
   }
 
-  #runQuery({ query, call }: Read<Query, Answer>): void {
+  /**
+   * Runs the query now or in its turn. A later state also satisfies the read, because it has every write that the read
+   * index covers. So the read stays valid if the lease or the leadership ends while it is queued.
+   */
+  #release(read: Read<Query, Answer>, task?: () => void): void {
+    if (this.#host.isBounded(read.query)) return task === undefined ? this.#runQuery(read) : task();
+    if (read.hasExpired) return;
+    read.work = {
+      step: () => {
+        read.work = undefined;
+        if (task === undefined) this.#runQuery(read);
+        else task();
+      },
+    };
+    this.#queue.add(read.work);
+  }
+
+  #runQuery(read: Read<Query, Answer>): void {
+    const { query, call } = read;
     try {
-      const runQuery = this.#host.query(query);
+      const runQuery = this.#host.query(query, (task) => this.#release(read, task));
       if (!(runQuery instanceof Promise)) return call.resolve(runQuery);
       runQuery.then(
         (value) => call.resolve(value),
@@ -203,7 +235,9 @@ export class Reads<Query, Answer> {
   }
 
   #expired(read: Read<Query, Answer>, why: Expiry): RaftError {
-    const { request, index } = read;
+    const { request, index, work } = read;
+    read.hasExpired = true;
+    if (work !== undefined) this.#queue.delete(work);
     request?.reads.delete(read);
     if (request === undefined && index > 0) this.#confirmed.cancel(read);
     if (why === 'abort') return new AbortedError('the read was aborted');
@@ -213,6 +247,7 @@ export class Reads<Query, Answer> {
       const reason = this.#host.noLeader() ?? `still waiting for a response from ${awaited}`;
       return new TimeoutError(`the read was not confirmed in time: ${reason}`, { reason });
     }
+    if (work !== undefined) return new TimeoutError('the read timed out behind other queries on this node; try again');
     return new TimeoutError(
       index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',
     );
@@ -232,6 +267,7 @@ export class Reads<Query, Answer> {
   }
 
   stop(): void {
+    this.#queue.clear();
     this.#inflight.clear();
     this.#next.clear();
     this.#confirmed.clear();

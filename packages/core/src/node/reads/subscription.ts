@@ -5,6 +5,7 @@ import { deepEqual } from '../../serializer/deep-equal.js';
 import type { Logger } from '../../logger.js';
 import { guard, logFailure } from '../../util/callbacks.js';
 import { describeThrown, failureKey } from '../../util/thrown.js';
+import type { Work } from '../../util/work-queue.js';
 
 const CATCH_UP_RETRY_MS = 100;
 
@@ -13,17 +14,23 @@ export interface SubscriptionHost<Answer> {
   readonly logger: Logger;
   /** Resolves once the node has applied every write that was acknowledged before the call. */
   barrier(signal: AbortSignal): Promise<void>;
+  /** Calls {@link Subscription.step}, now or in the subscription's turn. */
+  schedule(isFirst: boolean): void;
   query(): Answer | Promise<Answer>;
   listener(value: Answer, previous: Answer | undefined): unknown;
   readonly onError: ((error: unknown) => unknown) | undefined;
 }
 
 /** One call of `RaftNode.subscribe`: reruns a query whenever the state may have changed, and reports new results. */
-export class Subscription<Answer> {
+export class Subscription<Answer> implements Work {
+  readonly query: unknown;
+  readonly name: string | undefined;
   readonly #host: SubscriptionHost<Answer>;
   readonly #ended = new AbortController();
   #retry: Timer | undefined;
   #hasCaughtUp = false;
+  #hasRun = false;
+  /** Includes the wait for its turn. */
   #isQuerying = false;
   /** The state has changed since the latest query started. */
   #isStale = false;
@@ -32,7 +39,9 @@ export class Subscription<Answer> {
   /** A copy of the last reported result, because a query may return a part of the state that later commands mutate. */
   #last: { readonly value: Answer } | undefined;
 
-  constructor(host: SubscriptionHost<Answer>) {
+  constructor(query: unknown, name: string | undefined, host: SubscriptionHost<Answer>) {
+    this.query = query;
+    this.name = name;
     this.#host = host;
   }
 
@@ -59,7 +68,18 @@ export class Subscription<Answer> {
 
   refresh(): void {
     this.#isStale = true;
-    if (this.#hasCaughtUp && !this.#isQuerying) void this.#query();
+    if (!this.#hasCaughtUp || this.#isQuerying || this.hasEnded) return;
+    this.#isQuerying = true;
+    this.#host.schedule(!this.#hasRun);
+  }
+
+  get hasEnded(): boolean {
+    return this.#ended.signal.aborted;
+  }
+
+  /** Runs the query, or `shared` in its place, and reports the result. */
+  step(shared?: () => Answer | Promise<Answer>): void {
+    if (!this.hasEnded) void this.#query(shared);
   }
 
   stop(): void {
@@ -68,19 +88,18 @@ export class Subscription<Answer> {
   }
 
   /** Runs one query at a time, so that the results of an asynchronous state machine are reported in order. */
-  async #query(): Promise<void> {
-    this.#isQuerying = true;
-    while (this.#isStale && !this.#ended.signal.aborted) {
-      this.#isStale = false;
-      try {
-        const result = this.#host.query();
-        this.#report(result instanceof Promise ? await result : result);
-        this.#failure = undefined;
-      } catch (error) {
-        if (!this.#ended.signal.aborted) this.#fail(error);
-      }
+  async #query(shared: (() => Answer | Promise<Answer>) | undefined): Promise<void> {
+    this.#hasRun = true;
+    this.#isStale = false;
+    try {
+      const result = shared === undefined ? this.#host.query() : shared();
+      this.#report(result instanceof Promise ? await result : result);
+      this.#failure = undefined;
+    } catch (error) {
+      if (!this.hasEnded) this.#fail(error);
     }
     this.#isQuerying = false;
+    if (this.#isStale) this.refresh();
   }
 
   /** The query runs again after every batch, so `onError` gets no duplicates, and the log gets only the first failure. */
@@ -97,7 +116,7 @@ export class Subscription<Answer> {
   #report(value: Answer): void {
     const last = this.#last;
     const hasReportedError = this.#failure !== undefined && this.#host.onError !== undefined;
-    if (this.#ended.signal.aborted || (!hasReportedError && last !== undefined && deepEqual(last.value, value))) return;
+    if (this.hasEnded || (!hasReportedError && last !== undefined && deepEqual(last.value, value))) return;
     this.#last = { value: deepCopy(value, new Map()) };
     void this.#notify(value, last?.value);
   }

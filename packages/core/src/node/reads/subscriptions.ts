@@ -1,112 +1,122 @@
+import type { Clock } from '../../clock.js';
+import type { Logger } from '../../logger.js';
+import type { InContext } from '../../util/async-context.js';
+import { LagReport } from '../../util/lag-report.js';
+import { WorkQueue } from '../../util/work-queue.js';
+import type { ReadSet } from '../machine/changes.js';
 import type { MachineTraits } from '../machine/traits.js';
-import type { ChangeObserver, ReadRange, ReadSet, Scope } from '../machine/changes.js';
-import type { Subscription } from './subscription.js';
+import { ReadSets } from './read-sets.js';
+import { SubscriptionQueue } from './subscription-queue.js';
+import { Subscription } from './subscription.js';
+import type { SubscriptionHost } from './subscription.js';
 
-/** A node's subscriptions, indexed by the parts of the state that they read. */
-export class Subscriptions<Answer> implements ChangeObserver {
+export interface SubscriptionsHost<Answer> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The async context of the state machine. */
+  readonly inContext: InContext;
+  readonly barrier: SubscriptionHost<Answer>['barrier'];
+  readonly isApplying: () => boolean;
+  /** See `Driver.query`. */
+  query(query: unknown, later: (task: () => void) => void): Answer | Promise<Answer>;
+}
+
+/** A node's subscriptions. Reruns those that a batch of commands affects, within a time budget. */
+export class Subscriptions<Answer> {
   readonly #traits: MachineTraits;
-  readonly #reads = new Map<Subscription<Answer>, ReadSet>();
-  /** Subscriptions without a scope rerun after every batch. */
-  readonly #byScope = new Map<Scope | undefined, Set<Subscription<Answer>>>();
-  readonly #byRange = new Map<string, Map<ReadRange, Subscription<Answer>>>();
-  /** The scopes that have subscriptions and have changed since the last refresh. */
-  readonly #stale = new Set<Scope | undefined>();
-  readonly #due = new Set<Subscription<Answer>>();
+  readonly #host: SubscriptionsHost<Answer>;
+  readonly #all = new Set<Subscription<Answer>>();
+  readonly #readSets = new ReadSets();
+  /** First results have their own queue, so that they do not wait for a round of reruns. */
+  readonly #starts: SubscriptionQueue<Answer>;
+  readonly #reruns: SubscriptionQueue<Answer>;
 
-  constructor(traits: MachineTraits) {
+  constructor(traits: MachineTraits, host: SubscriptionsHost<Answer>) {
     this.#traits = traits;
+    this.#host = host;
+    const { clock, inContext, logger } = host;
+    const { sharing } = traits;
+    const shared = sharing && { sharing, inContext, readSets: this.#readSets, query: this.#query.bind(this) };
+    // A subscription must not see the state while an asynchronous `apply` is half done.
+    const isHeld = host.isApplying;
+    this.#starts = new SubscriptionQueue(new WorkQueue(clock, { isHeld }), shared);
+    const observer = new LagReport(clock, logger);
+    this.#reruns = new SubscriptionQueue(new WorkQueue(clock, { isHeld, observer }), shared);
   }
 
-  /** Returns the function that ends the subscription. */
-  add(query: unknown, subscription: Subscription<Answer>): () => void {
-    this.#file(subscription, { scopes: [this.#traits.scopeOf?.(query)], ranges: [] });
-    return () => {
-      subscription.stop();
-      this.#remove(subscription);
-    };
+  /** Returns a subscription that has not been started. */
+  add(query: unknown, callbacks: Pick<SubscriptionHost<Answer>, 'listener' | 'onError'>): Subscription<Answer> {
+    const { barrier, clock, logger } = this.#host;
+    const subscription: Subscription<Answer> = new Subscription(query, this.#traits.queryNameOf?.(query), {
+      ...callbacks,
+      barrier,
+      clock,
+      logger,
+      schedule: (isFirst) => (isFirst ? this.#starts : this.#reruns).add(subscription),
+      query: () => this.#query(subscription),
+    });
+    this.#readSets.set(subscription, this.#scopeOf(query));
+    this.#all.add(subscription);
+    return subscription;
+  }
+
+  delete(subscription: Subscription<Answer>): void {
+    subscription.stop();
+    this.#all.delete(subscription);
+    this.#readSets.delete(subscription);
+    this.#starts.delete(subscription);
+    this.#reruns.delete(subscription);
   }
 
   /** Runs a subscription's query, and files the subscription under what the query has read, even if it throws. */
-  run<Result>(query: unknown, subscription: Subscription<Answer>, run: () => Result): Result {
-    const { changes, reportsReads, scopeOf } = this.#traits;
-    if (changes === undefined || reportsReads !== true) return run();
+  #query(subscription: Subscription<Answer>): Answer | Promise<Answer> {
+    const { name, query } = subscription;
+    const later = (task: () => void): void =>
+      this.#reruns.work.add({ name, step: () => (subscription.hasEnded ? undefined : task()) });
+    const { changes, reportsReads } = this.#traits;
+    if (changes === undefined || reportsReads !== true) return this.#host.query(query, later);
     let reads: ReadSet | undefined;
     changes.startReads = () => (reads ??= { scopes: [], ranges: [] });
     try {
-      const result = run();
+      const result = this.#host.query(query, later);
       // A query that waits may read anything later.
       if (result instanceof Promise) reads = { scopes: [undefined], ranges: [] };
       return result;
     } finally {
       changes.startReads = undefined;
-      if (this.#remove(subscription)) this.#file(subscription, reads ?? { scopes: [scopeOf?.(query)], ranges: [] });
+      if (!subscription.hasEnded) this.#readSets.set(subscription, reads ?? this.#scopeOf(query));
     }
   }
 
-  #file(subscription: Subscription<Answer>, reads: ReadSet): void {
-    this.#reads.set(subscription, reads);
-    for (const scope of reads.scopes)
-      this.#byScope.set(scope, (this.#byScope.get(scope) ?? new Set()).add(subscription));
-    for (const range of reads.ranges)
-      this.#byRange.set(range.scope, (this.#byRange.get(range.scope) ?? new Map()).set(range, subscription));
+  #scopeOf(query: unknown): ReadSet {
+    return { scopes: [this.#traits.scopeOf?.(query)], ranges: [] };
   }
 
-  #remove(subscription: Subscription<Answer>): boolean {
-    const { scopes = [], ranges = [] } = this.#reads.get(subscription) ?? {};
-    for (const scope of scopes) removeFrom(this.#byScope, scope, subscription);
-    for (const range of ranges) removeFrom(this.#byRange, range.scope, range);
-    return this.#reads.delete(subscription);
-  }
-
-  get hasRanges(): boolean {
-    return this.#byRange.size > 0;
-  }
-
-  changed(scope: Scope | undefined): void {
-    if (this.#byScope.has(scope)) this.#stale.add(scope);
-  }
-
-  positionChanged(scope: string, position: string): void {
-    this.#byRange.get(scope)?.forEach((subscription, { high, low }) => {
-      if (low <= position && position < high) this.#due.add(subscription);
-    });
-  }
-
-  allChanged(): void {
-    for (const subscription of this.#reads.keys()) this.#due.add(subscription);
-  }
-
+  /** Called after each batch. Queued subscriptions that it has held up go next, or constant writes would starve them. */
   refresh(): void {
-    this.changed(undefined);
-    for (const scope of this.#stale) {
-      this.#stale.delete(scope);
-      for (const subscription of this.#byScope.get(scope) ?? []) this.#due.add(subscription);
-    }
-    for (const subscription of this.#due) {
-      this.#due.delete(subscription);
-      subscription.refresh();
-    }
+    this.#readSets.refresh();
+    this.#starts.work.resume();
+    this.#reruns.work.resume();
+  }
+
+  /** Delivers the queued results until the clock reaches `until`. */
+  drain(until: number): void {
+    this.#reruns.work.workUntil(until);
+    this.#starts.work.workUntil(until);
   }
 
   observe(): void {
-    this.#traits.changes?.observers.add(this);
+    this.#traits.changes?.observers.add(this.#readSets);
   }
 
   start(): void {
-    for (const subscription of this.#reads.keys()) subscription.start();
+    for (const subscription of this.#all) subscription.start();
   }
 
   stop(): void {
-    this.#traits.changes?.observers.delete(this);
-    for (const subscription of this.#reads.keys()) subscription.stop();
+    this.#traits.changes?.observers.delete(this.#readSets);
+    for (const subscription of this.#all) subscription.stop();
+    this.#starts.work.clear();
+    this.#reruns.work.clear();
   }
-}
-
-function removeFrom<Key, Member>(
-  groups: Map<Key, Pick<Set<Member>, 'delete' | 'size'>>,
-  key: Key,
-  member: Member,
-): void {
-  const group = groups.get(key);
-  if (group?.delete(member) === true && group.size === 0) groups.delete(key);
 }

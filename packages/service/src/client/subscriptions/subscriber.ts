@@ -12,7 +12,7 @@ export interface SharedResult {
 }
 
 /** An error has its `failureKey` from the start, because `onError` may modify it. */
-type Update = SharedResult | { readonly error: RaftError; readonly key: string };
+export type Update = SharedResult | { readonly error: RaftError; readonly key: string };
 
 /**
  * Calls one listener and its `onError`, one call at a time. A slow listener skips to the latest result or error, and
@@ -41,7 +41,6 @@ export class Subscriber {
 
   /** Never rejects. */
   async offer(update: Update): Promise<void> {
-    if ('error' in update && !this.handlesErrors) return;
     const previous = this.#latest;
     this.#latest = update;
     if (this.#isBusy || update === previous || (previous !== undefined && isSameError(previous, update))) return;

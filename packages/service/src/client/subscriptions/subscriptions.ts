@@ -1,5 +1,5 @@
 import { AbortedError, type RaftError, type SubscribeOptions } from '@raft/core';
-import { checkType, onErrorOf } from '@raft/core/internal';
+import { checkType, LagReport, onErrorOf, WorkQueue } from '@raft/core/internal';
 import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../stages/dispatcher.js';
 import { callNameOf, type StateMachineAnswer } from '../call/state-machine-protocol.js';
@@ -14,6 +14,7 @@ const warningIntervalMs = 60_000;
 export class ClientSubscriptions implements FeedHost {
   readonly dispatcher: Dispatcher<StateMachineAnswer>;
   readonly formats: Record<'query' | 'answer', ValueFormat>;
+  readonly listeners: WorkQueue;
   readonly starts: StartQueue = new StartQueue();
   readonly #feeds = new Map<string | undefined, QueryFeed>();
   readonly #warnedAt = new Map<string, number>();
@@ -21,6 +22,8 @@ export class ClientSubscriptions implements FeedHost {
   constructor(dispatcher: Dispatcher<StateMachineAnswer>, formats: Record<'query' | 'answer', ValueFormat>) {
     this.dispatcher = dispatcher;
     this.formats = formats;
+    const { clock, logger } = dispatcher.options;
+    this.listeners = new WorkQueue(clock, { observer: new LagReport(clock, logger) });
   }
 
   add(query: unknown, listener: ResultListener, options: SubscribeOptions<RaftError> | undefined): () => void {
