@@ -264,6 +264,8 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * Runs a query on any node. By default, it sees every write acknowledged before the call ({@link ReadLevel}). Throws
    * {@link NotLeaderError} (only without `forward`, when no leader is found), {@link OverloadedError},
    * {@link InvalidArgumentError}, {@link TimeoutError}, {@link AbortedError} or {@link NodeStoppedError}.
+   *
+   * If a burst of queries takes more than 50 ms, the rest take turns with writes, and can time out while they wait.
    */
   read(query: Query, options?: ReadOptions): Promise<Answer>;
   /**
@@ -278,7 +280,9 @@ export interface RaftNode<Command, Result, Query, Answer> {
    * the thrown value, and the subscription continues. Errors of the listener are logged. Returns the function that ends
    * the subscription. Throws {@link InvalidArgumentError} or {@link NodeStoppedError}.
    *
-   * With {@link defineTables} and {@link defineObjects}, a batch reruns only the queries that it can affect.
+   * With {@link defineTables} and {@link defineObjects}, a batch reruns only the queries that it can affect. If the
+   * queries and listeners of a batch take less than 50 ms, all of them run before `propose` resolves. The rest take turns
+   * with writes, so their results lag.
    */
   subscribe(
     query: Query,

@@ -1,0 +1,97 @@
+import { defineStateMachine, seededRandom, startNode } from '@raft/core';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { expect, onTestFinished, test } from 'vitest';
+import { busyClock } from '../../../tests/support/busy-clock.js';
+import { connect, nodeService } from '../src/index.js';
+
+const times = <T>(count: number, make: (index: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
+
+/** A node and its client on one event loop, as with `cluster.app`. */
+async function start() {
+  const clock = busyClock();
+  const network = memoryNetwork({ clock });
+  const stateMachine = defineStateMachine({
+    initial: { n: 0 },
+    commands: { add: (state) => ++state.n },
+    queries: {
+      page: (state, _viewer?: number) => (clock.work(1), state.n),
+      odd(state) {
+        if (state.n % 2 === 0) throw new Error(`${state.n} is even`);
+        return state.n;
+      },
+    },
+  });
+  const common = { clock, random: seededRandom(1), stateMachine };
+  const parts = { storage: memoryStorage(), transport: network.transport, service: nodeService, logger() {} };
+  const node = await clock.done(startNode({ ...common, ...parts, id: '1', bootstrap: { 1: '1' } }));
+  const logged: unknown[] = [];
+  const client = connect({
+    ...common,
+    peers: ['1'],
+    connector: network.connector(),
+    logger: (level, _, fields) => void (level === 'warn' && logged.push(fields)),
+  });
+  onTestFinished(() => (client.close(), clock.done(node.stop())));
+  await clock.done(client.propose(['add']));
+
+  /** Subscribes listeners that take 1 ms each, and returns what each has received. */
+  async function view(count: number, viewer = 0) {
+    const seen = times(count, () => [] as number[]);
+    const ends = seen.map((list) => client.subscribe(['page', viewer], (n) => void (clock.work(1), list.push(n))));
+    await clock.until(() => seen.every((list) => list.length > 0), 'every listener has a result');
+    return Object.assign(seen, { ends });
+  }
+  return { clock, client, logged, node, view };
+}
+
+test("a client's local reads are queued, unlike those of the node's own application", async () => {
+  const { clock, client } = await start();
+  const results = await clock.done(Promise.all(times(500, () => client.read(['page'], { level: 'local' }))));
+  expect(results).toEqual(times(500, () => 1));
+  expect(clock.takeLongestMs()).toBeLessThan(110);
+});
+
+test('within the budget, all listeners of a query get a result together', async () => {
+  const { clock, logged, node, view } = await start();
+  const seen = await view(45);
+  await clock.done(node.propose(['add']));
+  await clock.until(() => seen[0]!.length === 2, 'the first listener has the write');
+  expect([[...seen], logged]).toEqual([times(45, () => [1, 2]), []]);
+});
+
+test('beyond the budget, listeners take turns with writes, none starves, and the client logs that once', async () => {
+  const { clock, logged, node, view } = await start();
+  const [popular, rare] = [await view(500), await view(1, 1)];
+  let n = 1;
+  while (popular.some((list) => list.length < 4) || rare[0]!.length < 4) {
+    n = await clock.done(node.propose(['add']));
+    expect(n).toBeLessThan(1000);
+  }
+  await clock.until(() => [...popular, ...rare].every((list) => list.at(-1) === n), 'all have the last result');
+  for (const list of popular) expect(list).toEqual([...new Set(list)].toSorted((a, b) => a - b));
+  expect(clock.takeLongestMs()).toBeLessThan(60);
+  expect(logged).toEqual([{ event: 'subscriptions_behind', query: 'page' }]);
+});
+
+test('a queued listener is not called after its subscription has ended', async () => {
+  const { clock, node, view } = await start();
+  const seen = await view(500);
+  await clock.done(node.propose(['add']));
+  await clock.until(() => seen[0]!.length === 2, 'the first listener has the write');
+  seen.ends[400]!();
+  await clock.until(() => seen[499]!.length === 2, 'the last listener has the write');
+  expect(seen[400]).toEqual([1]);
+});
+
+test('an error does not replace the queued result of a listener that has no onError', async () => {
+  const { clock, client, node } = await start();
+  const seen = times(2000, () => 0);
+  const errors: unknown[] = [];
+  client.subscribe(['odd'], () => {}, { onError: (error) => void errors.push(error) });
+  for (const at of seen.keys()) client.subscribe(['odd'], (n) => void (clock.work(1), (seen[at] = n)));
+  await clock.until(() => seen[0] === 1, 'the first listener has a result');
+  await clock.done(node.propose(['add']));
+  await clock.until(() => errors.length > 0, 'the error is reported');
+  expect(new Set(seen)).toEqual(new Set([1]));
+});
