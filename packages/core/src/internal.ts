@@ -4,6 +4,7 @@ export { Backlog, CLIENT_SHARE, refusalDelayMs } from './util/backlog.js';
 export { OverloadReport } from './util/overload-report.js';
 export { calleeTimeoutMs } from './util/callee-timeout.js';
 export { clockOf, internalsOf } from './node/internals.js';
+export type { CallCost } from './observe/call-costs.js';
 export { heapUsage } from './observe/heap.js';
 export type { HeapUsage } from './observe/heap.js';
 export { instrumentsOf } from './observe/instruments.js';

@@ -21,3 +21,9 @@ it('the warning of raft-server, startNode and a member in a thread names no opti
 it("a member on the application's thread advises setting thread: true", () => {
   expect(warning(advisingThread)).toContain('thread: true');
 });
+
+it.each(['command', 'query', 'method'])('a thread is not advised if a %s has blocked the member', (kind) => {
+  const logger = vi.fn<Logger>();
+  advisingThread(logger)('warn', 'blocked', { event: 'event_loop_blocked', [kind]: 'report' });
+  expect(logger.mock.calls[0]![1]).toBe('blocked');
+});

@@ -3,6 +3,7 @@ export const slowMachineEvents: ReadonlySet<string | undefined> = new Set([
   'disk_slow',
   'apply_stalled',
   'event_loop_blocked',
+  'slow_call',
   'no_leader',
   'lock_retry',
   'expiry_retry',

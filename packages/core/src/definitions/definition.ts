@@ -69,6 +69,7 @@ export function definitionTraits(
   activeFormat: () => Format,
 ): Omit<MachineTraits, 'identity'> {
   return {
+    queryNames: Object.keys(queries),
     queryNameOf(query) {
       const name: unknown = Array.isArray(query) ? query[0] : undefined;
       return typeof name === 'string' && Object.hasOwn(queries, name) ? name : undefined;

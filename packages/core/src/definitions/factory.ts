@@ -27,6 +27,7 @@ function createMachine(model: Model): object {
     ...dispatchCalls(format, {
       commands,
       queries,
+      hosts,
       commandVersions: definition.commandVersions,
       checkCall: (_kind, name, args) => model.checkArguments?.(name, args),
       execute(name, args, index) {

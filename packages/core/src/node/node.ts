@@ -174,6 +174,7 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
     const warnings = new MachineWarnings(options, this.#options, receipts);
     warnings.atStart(traits);
     this.#instruments.bugCount = () => warnings.bugCount;
+    this.#instruments.callCosts = () => warnings.costs.list(traits.commandNames?.all, traits.queryNames);
     this.#lease = new MachineLease(options.stateMachine, traits, warnings, this.id, this.#options.groupId);
     this.#lease.onFailure = (what, error) => this.#fail(what, error);
     this.#machine = this.#lease as LeasedMachine<Command, Result, Query, Answer>;

@@ -4,6 +4,7 @@ import type { RaftNode } from '../node/api.js';
 import { OverloadReport } from '../util/overload-report.js';
 import { mixedVersions, packageVersion } from '../util/package-version.js';
 import type { Connector } from '../transport.js';
+import type { CallCost } from './call-costs.js';
 import { Observer } from './observer.js';
 import { SentMessages } from './sent-messages.js';
 import type { SentCount } from './sent-messages.js';
@@ -38,7 +39,7 @@ export interface HistogramCounts {
 
 /**
  * Exposes measurements to `@raft/monitor` and `@raft/service` that a node's status and events do not provide. Every
- * node has instruments, so users need no setup. Nothing is measured until a tool asks for it.
+ * node has instruments, so users need no setup. Most measurements begin only when a tool asks for them.
  */
 export class Instruments {
   readonly packageVersion: string = packageVersion;
@@ -48,6 +49,8 @@ export class Instruments {
   readonly overload: OverloadReport;
   /** How many commands and queries have thrown an error that suggests a bug. */
   bugCount: () => number = () => 0;
+  /** The totals of each command and query of a definition. */
+  callCosts: () => readonly CallCost[] = () => [];
   /** A state machine sets these when it is attached. */
   machineMetrics: readonly MachineMetric[] = [];
   /** Describes the key-value store for the dashboard, as JSON without values. Set when the store is attached. */

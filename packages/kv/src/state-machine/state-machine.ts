@@ -90,7 +90,13 @@ export class KvStateMachine implements StateMachine<Uint8Array, KvResult, KvQuer
       stripInline: stripHistory,
     };
     const isIncremental = new.target === KvStateMachine;
-    const traits = { attachment, isIncremental, limitedDigest: () => this, isBoundedQuery: () => true };
+    const traits = {
+      attachment,
+      isIncremental,
+      isBuiltIn: true,
+      limitedDigest: () => this,
+      isBoundedQuery: () => true,
+    };
     offerTraits(this, traits, KvStateMachine.prototype);
   }
 

@@ -1,4 +1,5 @@
 import { CommandRejectedError, CommandVersionError, InvalidArgumentError } from '../../errors.js';
+import type { MachineHosts } from '../../node/machine/hosts.js';
 import type { RunContext } from '../../node/machine/row-log.js';
 import { crc32 } from '../../node/snapshots/format/crc32.js';
 import type { LogIndex } from '../../types.js';
@@ -49,6 +50,7 @@ export class LoggedRows implements StoreRowLog {
   readonly #model: Model;
   readonly #contents: () => IndexedRows;
   readonly #runCommand: RunCommand;
+  readonly #hosts: MachineHosts;
   /** Whether a row is certain to equal its decoded encoding. The objects of a custom codec may hide their data. */
   readonly #isExact: boolean;
   #pending: PendingRows | undefined;
@@ -58,10 +60,11 @@ export class LoggedRows implements StoreRowLog {
   /** The last row entry that has been applied. A snapshot does not record it. */
   #lastApplied: LogIndex | undefined;
 
-  constructor(model: Model, contents: () => IndexedRows, runCommand: RunCommand) {
+  constructor(model: Model, contents: () => IndexedRows, runCommand: RunCommand, hosts: MachineHosts) {
     this.#model = model;
     this.#contents = contents;
     this.#runCommand = runCommand;
+    this.#hosts = hosts;
     this.#isExact = model.rowEncoding !== 'custom';
   }
 
@@ -80,10 +83,14 @@ export class LoggedRows implements StoreRowLog {
     const distance = index - (this.#lastOwn?.index ?? this.#lastApplied ?? index);
     let alarm: Reply | undefined;
     let rejection: CommandRejectedError;
+    const costs = this.#hosts.first?.costs;
+    const startedAt = context.startedAt ?? costs?.now() ?? 0;
+    let definedName: string | undefined;
     try {
       const args = call.decode(rowEncoding!);
       if (!Object.hasOwn(commands, call.name))
         throw new CommandVersionError(`the leader's release does not define the command ${call.name}`);
+      definedName = call.name;
       if (call.name === ALARM && typeof args[0] === 'string') alarm = { alarm: args[0] };
       const outcome = this.#runCommand(pending, call.name, args, context);
       if (outcome instanceof Promise) return outcome;
@@ -98,6 +105,8 @@ export class LoggedRows implements StoreRowLog {
       rejection = result;
     } catch (error) {
       rejection = new CommandRejectedError(error);
+    } finally {
+      if (definedName !== undefined) costs?.ran('command', definedName, startedAt);
     }
     // A rejection may depend on uncommitted rows, so the caller must not get it before its entry is committed.
     const logged = toLogged(rejection, format);

@@ -109,7 +109,7 @@ export function openTableStore(model: Model, owner: StoreOwner): TableStore {
 
   return {
     contents: () => contents,
-    rowLog: model.rowEncoding && new LoggedRows(model, () => contents, runAhead),
+    rowLog: model.rowEncoding && new LoggedRows(model, () => contents, runAhead, hosts),
     execute(name, args, index) {
       const transaction = new Transaction(contents, { isCommand: true, isInspected: inspectsNextRun(name) });
       const checkAgain = secondRuns.plan(hosts.first, name, args);

@@ -1,4 +1,5 @@
 import type { Clock } from '../../clock.js';
+import type { CallCosts } from '../../observe/call-costs.js';
 import type { LogIndex } from '../../types.js';
 
 /** An error of a command or query that suggests a bug. No field contains a caller's input. */
@@ -33,6 +34,8 @@ export interface MachineHost {
   /** A table command has used `db` too often. Each one is logged, because nobody sees its rejection in a replay. */
   limitReached?(command: string, index: LogIndex, problem: string): void;
   bugFound?(bug: Bug): void;
+  /** Receives the duration of each command and query. */
+  readonly costs?: Pick<CallCosts, 'now' | 'ran'>;
   /** Receives a hash of what each table command has written. */
   readonly receipts?: { ran(index: LogIndex, command: string, hash: number): void } | undefined;
   /** Whether every call of a table command runs twice, and not only the first few. */
@@ -46,5 +49,16 @@ export interface MachineHost {
 export class MachineHosts extends Set<MachineHost> {
   get first(): MachineHost | undefined {
     return this.values().next().value;
+  }
+
+  /** Runs `task`, and records it as a run of a command or query that the definition has. */
+  timed<T>(kind: 'command' | 'query', name: string, task: () => T): T {
+    const costs = this.first?.costs;
+    const startedAt = costs?.now() ?? 0;
+    try {
+      return task();
+    } finally {
+      costs?.ran(kind, name, startedAt);
+    }
   }
 }

@@ -53,6 +53,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   readonly #holder: { readonly id: NodeId };
   readonly #usage: Usage;
   readonly #warnings: MachineWarnings;
+  readonly #timesMethods: boolean;
   /** The command version that the current state was told about. */
   #version = 0;
   /** What a persistent state machine's `appliedIndex` would return once its pending call has finished. */
@@ -72,6 +73,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
     this.#machine = machine;
     this.traits = traits;
     this.#warnings = warnings;
+    this.#timesMethods = traits.hosts === undefined && traits.isBuiltIn !== true;
     this.#holder = { id };
     const byGroup = usages.get(traits.identity) ?? new Map<GroupId, Usage>();
     this.#usage = byGroup.get(groupId) ?? { holder: undefined, isChanged: false, pendingCalls: 0 };
@@ -140,7 +142,7 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   apply(entries: readonly Applied<Command>[]): readonly Result[] | Promise<readonly Result[]> {
     this.#usage.isChanged = true;
     this.stateIndex = entries.at(-1)?.index ?? this.stateIndex;
-    const apply = () => this.inContext(() => this.#machine.apply(entries));
+    const apply = () => this.#call('apply', this.#timesMethods, () => this.#machine.apply(entries));
     return this.#track(this.watchNames(entries, ({ command }) => command, apply));
   }
 
@@ -179,9 +181,9 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
   }
 
   query(query: Query): Answer | Promise<Answer> {
-    return query === NO_QUERY
-      ? (undefined as Answer)
-      : withNativePromise(this.inContext(() => this.#machine.query(query)));
+    if (query === NO_QUERY) return undefined as Answer;
+    const isTimed = this.#timesMethods && this.traits.isBoundedQuery?.(query) !== true;
+    return withNativePromise(this.#call('query', isTimed, () => this.#machine.query(query)));
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
@@ -191,6 +193,18 @@ export class MachineLease<Command, Result, Query, Answer> implements Record<
       this.inContext,
       this.inContext(() => this.#machine.snapshot()),
     );
+  }
+
+  /** Only the synchronous part of a call is timed, because waiting does not block the event loop. */
+  #call<T>(method: 'apply' | 'query', isTimed: boolean, task: () => T): T {
+    if (!isTimed) return this.inContext(task);
+    const { costs } = this.#warnings;
+    const startedAt = costs.now();
+    try {
+      return this.inContext(task);
+    } finally {
+      costs.methodRan(method, startedAt);
+    }
   }
 
   #bind<Args extends unknown[], T>(method: ((...args: Args) => T) | undefined): ((...args: Args) => T) | undefined {

@@ -31,6 +31,8 @@ export interface RunContext {
   /** The index that the entry will have, and the log's time at that index. */
   readonly index: LogIndex;
   readonly now: number;
+  /** When the run began on the node's clock, if the caller knows. This saves a reading of the clock. */
+  readonly startedAt?: number;
   /** The command's session will skip this entry, so the command must not run. */
   readonly isSkipped: boolean;
   /** Describes the limit that a result of `run` with this length would exceed, if any. */

@@ -22,6 +22,8 @@ export interface MachineTraits {
   readonly commandNames?: CommandNames | undefined;
   /** Whether a call of `apply` costs almost nothing besides its commands. */
   readonly hasCheapCalls?: boolean | undefined;
+  /** Whether `apply` runs no code of the application, so that there is nothing to blame for a slow call. */
+  readonly isBuiltIn?: boolean | undefined;
   /** The commands may change with each deploy, so the node takes snapshots in order not to run old ones again. */
   readonly avoidsReplay?: boolean | undefined;
   /** Present for a definition that has an `initial` in any version. */
@@ -35,6 +37,7 @@ export interface MachineTraits {
   readonly limitedDigest?: LimitedSource | undefined;
   /** Confirms a difference between digests. */
   readonly valueDigest?: ValueSource | undefined;
+  /** A state machine with hosts times its own calls. The node times the methods of any other. */
   readonly hosts?: MachineHosts | undefined;
   /** Returns the pause in progress. The node waits for it, because `apply` would have to end it in one blocking step. */
   readonly pause?: (() => Pause | undefined) | undefined;
@@ -43,6 +46,7 @@ export interface MachineTraits {
   readonly scopeOf?: ((query: unknown) => Scope | undefined) | undefined;
   /** Whether a query may replace its scope through `changes.startReads`. */
   readonly reportsReads?: boolean | undefined;
+  readonly queryNames?: readonly string[] | undefined;
   /** Returns the name of a query, if the definition has a query of that name. */
   readonly queryNameOf?: ((query: unknown) => string | undefined) | undefined;
   readonly sharing?: Sharing | undefined;
@@ -119,7 +123,7 @@ export function offerTraits(
       // A trait that describes a method ends where that method is replaced.
       ...(!(keeps('snapshot') && keeps('digest')) && { limitedDigest: undefined, valueDigest: undefined }),
       ...(!keeps('snapshot') && { hasTables: undefined }),
-      ...(!keeps('apply') && { hasCheapCalls: false }),
+      ...(!keeps('apply') && { hasCheapCalls: false, isBuiltIn: false }),
       ...(!keeps('query') && {
         scopeOf: undefined,
         reportsReads: false,

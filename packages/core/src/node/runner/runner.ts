@@ -152,6 +152,7 @@ export class CommandRunner implements CommandAppender {
     const logged = this.#rows.run(data, start, {
       index,
       now: forecast.now,
+      startedAt,
       isSkipped: command === undefined,
       validateSize: (bytes) =>
         bytes - start > options.maxEntryBytes

@@ -81,14 +81,27 @@ export const v3 = v3With();
 type Release = () => object;
 type Call = [name: string, ...args: unknown[]];
 
-/** Starts a cluster with the default timeouts, whose members have separate wall clocks. */
-export async function startTickets(release: Release, ids = ['1', '2', '3'], common: Partial<Options> = {}) {
+/**
+ * Starts a cluster with the default timeouts, whose members have separate wall clocks. `blockedMs` returns the time
+ * that synchronous code has taken so far, which moves the members' clocks while no timer runs.
+ */
+export async function startTickets(
+  release: Release,
+  ids = ['1', '2', '3'],
+  common: Partial<Options> = {},
+  blockedMs = () => 0,
+) {
   const logged: { id: string; level: string; event: unknown; message: string }[] = [];
   const random = seededRandom(1);
   const skews: Record<string, number> = {};
   const options = (id: string, clock: Clock, machine: Release): Partial<Options> => ({
     stateMachine: machine() as never,
-    clock: { ...clock, wallNow: () => EPOCH + clock.now() + (skews[id] ?? 0) },
+    clock: {
+      ...clock,
+      now: () => clock.now() + blockedMs(),
+      setTimer: (at, task) => clock.setTimer(at - blockedMs(), task),
+      wallNow: () => EPOCH + clock.now() + blockedMs() + (skews[id] ?? 0),
+    },
     random,
     heartbeatIntervalMs: undefined,
     electionTimeoutMs: undefined,
