@@ -96,6 +96,8 @@ it.skipIf(chromiumPath === undefined)(
     for (const id of orders) await propose('place', id, 1);
     await shows('3 alarms are failing.');
     expect(await health.innerText()).not.toContain('healthy');
+    const costs = page.getByRole('table', { name: 'Costliest commands and queries' });
+    await costs.getByRole('row', { name: /^place command 3 [\d.]+\s[µm]?s [\d.]+\s[µm]?s$/ }).waitFor();
     for (const path of ['healthz', 'readyz']) expect((await fetch(`http://${address}/${path}`)).status).toBe(200);
 
     for (const at of [0, 1]) await deploy(at, second(false));
@@ -115,6 +117,10 @@ it.skipIf(chromiumPath === undefined)(
     await page.getByRole('button', { name: /中文/ }).click();
     await shows('3 个定时器（alarm）执行失败。');
     await shows('正在等待节点 3，之后才能切换到版本 2。');
+    await page
+      .getByRole('table', { name: '耗时最多的命令和查询' })
+      .getByRole('row', { name: /^\$alarm 命令 \d/ })
+      .waitFor();
     await page.setViewportSize({ width: 390, height: 844 });
     await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     await page.getByRole('button', { name: /English/ }).click();

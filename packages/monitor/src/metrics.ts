@@ -1,6 +1,6 @@
 import type { NodeId, NodeStatus, Observer, RaftNode } from '@raft/core';
 import { heapUsage } from '@raft/core/internal';
-import type { Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
+import type { CallCost, Instruments, MachineMetric, MemberReport } from '@raft/core/internal';
 import type PromClient from 'prom-client';
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
@@ -293,7 +293,7 @@ export class Metrics {
     // Read for each scrape, because the first one may come before the state machine is attached.
     const others = [...this.#instruments.machineMetrics, ...(tlsExpiresAt === undefined ? [] : [expiry(tlsExpiresAt)])];
     const shown = others.filter(({ type }) => type !== 'names' || showNames === true);
-    return [own, ...shown.map(formatMetric)].join('\n');
+    return [own, ...formatCosts(this.#instruments.callCosts()), ...shown.map(formatMetric)].join('\n');
   }
 }
 
@@ -304,6 +304,26 @@ function expiry(expiresAt: number): MachineMetric {
 
 function formatLabel([name, value]: [string, string]): string {
   return `${name}="${value.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+}
+
+/** Like table names, these names are identifiers in the application's code, so they do not depend on `showNames`. */
+function formatCosts(costs: readonly CallCost[]): string[] {
+  return (['command', 'query'] as const).flatMap((kind) => {
+    const own = costs.filter((cost) => cost.kind === kind);
+    if (own.length === 0) return [];
+    const counter = (metric: string, help: string, read: (cost: CallCost) => number): string => {
+      const series = own.map((cost) => `${metric}{${formatLabel(['name', cost.name])}} ${read(cost)}\n`);
+      return `# HELP ${metric} ${help}\n# TYPE ${metric} counter\n${series.join('')}`;
+    };
+    return [
+      counter(`raft_${kind}_runs_total`, `Number of times that this node ran the ${kind}`, ({ runs }) => runs),
+      counter(
+        `raft_${kind}_seconds_total`,
+        `Time that this node spent running the ${kind}`,
+        ({ totalMs }) => totalMs / 1000,
+      ),
+    ];
+  });
 }
 
 /** prom-client cannot export a histogram whose counts are kept elsewhere. */

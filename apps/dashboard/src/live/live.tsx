@@ -7,6 +7,7 @@ import { PreferenceButtons, useLanguage } from '../preferences.js';
 import { languages } from '../words/language.js';
 import { findAppProblems, findHeapProblems } from './app-problems.js';
 import { Application } from './application.js';
+import { Costs } from './costs.js';
 import { Controls } from './controls.js';
 import { useFeed } from './feed.js';
 import type { Feed } from './feed.js';
@@ -77,9 +78,12 @@ export function Live(): JSX.Element {
       <main>
         {health !== undefined && <Health {...health} words={words} />}
         {report?.app && <Application app={report.app} words={words} />}
+        {report?.costliest && (
+          <Costs calls={report.costliest} logsRows={report.app?.replicate === 'rows'} words={words} />
+        )}
         {hasWork && store}
         <div class="raft">
-          {(hasWork || report?.app !== undefined) && <h2>{words.raft}</h2>}
+          {(hasWork || (report?.app ?? report?.costliest) !== undefined) && <h2>{words.raft}</h2>}
           {report !== undefined && <Figures history={history} words={words} />}
           <div class="diagram">
             <section class="picture" ref={picture} aria-label={ui.ring}>

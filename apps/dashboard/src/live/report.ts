@@ -13,6 +13,8 @@ export interface LiveReport {
   readonly waitingFor?: string;
   /** Present if a member runs a definition with a `version`. */
   readonly app?: AppReport;
+  /** The commands and queries on which the serving node has spent the most time, in descending order. */
+  readonly costliest?: readonly CallReport[];
   /** The serving node's JavaScript heap, once it has been measured. */
   readonly heap?: { readonly liveBytes: number; readonly limitBytes: number; readonly isHigh: boolean };
   /** Present if the nodes run the key-value store. */
@@ -33,6 +35,13 @@ export interface AppReport extends Omit<NonNullable<KvStatus['stateMachineVersio
   /** Whether the rehearsal of the migration has failed. */
   readonly hasFailed: boolean;
   readonly tables: NonNullable<KvStatus['tables']>;
+}
+
+export interface CallReport {
+  readonly kind: 'command' | 'query';
+  readonly name: string;
+  readonly runs: number;
+  readonly totalMs: number;
 }
 
 export interface LiveNode {

@@ -12,6 +12,13 @@ export function formatSpan(ms: number, units: readonly string[]): string {
   return `${Math.floor(Math.max(0, ms) / (unitsMs[unit] ?? 1))}\u00A0${units[unit]}`;
 }
 
+/** Formats a duration with three significant digits. `units` are microseconds, milliseconds and seconds. */
+export function formatCost(ms: number, units: readonly string[]): string {
+  const micros = Number((ms * 1000).toPrecision(3));
+  const unit = micros < 1e3 ? 0 : micros < 1e6 ? 1 : 2;
+  return `${(micros / 1000 ** unit).toLocaleString('en')}\u00A0${units[unit]}`;
+}
+
 /** The log of a discovered or recovered cluster starts at an index of 16 digits, of which only the last ones change. */
 export function formatIndex(index: number): string {
   const text = index.toLocaleString('en');

@@ -1,4 +1,4 @@
-import { formatBytes, formatIndex, formatSpan } from './units.js';
+import { formatBytes, formatCost, formatIndex, formatSpan } from './units.js';
 
 const count = (number: number): string => number.toLocaleString('en');
 
@@ -67,6 +67,12 @@ export const words = {
   pendingVersion: 'pending version',
   failingAlarms: 'failing alarms',
   rowsPerTable: 'Rows per table',
+  costliest: 'Costliest commands and queries',
+  costColumns: ['Name', 'Runs', 'Total time', 'Average'],
+  callKinds: { command: 'command', query: 'query' },
+  cost: (ms: number) => formatCost(ms, ['µs', 'ms', 's']),
+  costScope: 'On this node, since it started.',
+  rowsCost: 'Only the leader runs commands. $rows is the time spent storing their changes.',
 
   store: 'Key-value store',
   keys: (keys: number): string => (keys === 1 ? 'key' : 'keys'),

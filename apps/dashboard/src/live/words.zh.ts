@@ -1,4 +1,4 @@
-import { formatBytes, formatIndex, formatSpan } from './units.js';
+import { formatBytes, formatCost, formatIndex, formatSpan } from './units.js';
 import type { LiveWords } from './words.en.js';
 
 const count = (number: number): string => number.toLocaleString('zh-CN');
@@ -65,6 +65,12 @@ export const words: LiveWords = {
   pendingVersion: '待切换版本',
   failingAlarms: '失败的定时器',
   rowsPerTable: '各表行数',
+  costliest: '耗时最多的命令和查询',
+  costColumns: ['名称', '执行次数', '总耗时', '平均耗时'],
+  callKinds: { command: '命令', query: '查询' },
+  cost: (ms) => formatCost(ms, ['微秒', '毫秒', '秒']),
+  costScope: '本节点自启动以来的统计。',
+  rowsCost: '只有领导者执行命令。$rows 是存储行变更的耗时。',
 
   store: '键值存储',
   keys: () => '个键',

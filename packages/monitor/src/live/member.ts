@@ -4,6 +4,8 @@ import { appOf, withoutApp } from './app.js';
 import type { LiveNode, LiveReport } from './report.js';
 import { ClusterWatch, pick } from './watch.js';
 
+const listedCalls = 5;
+
 /** Reports a cluster as one member sees it: its own status, and the statuses that it fetches from the others. */
 export function memberSource(instruments: Instruments): { report(showNames: boolean): LiveReport; release(): void } {
   const { host } = instruments;
@@ -16,6 +18,8 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
       const nodes = [{ id: own.id, status: pick(own), isSilent: false }, ...watch.poll(others)];
       const otherClusters = own.autopilot?.otherClusters ?? 0;
       const labels = new Map(own.autopilot?.members.map(({ id, label }) => [id, label]));
+      const used = instruments.callCosts().filter(({ runs }) => runs > 0);
+      const costliest = used.toSorted((a, b) => b.totalMs - a.totalMs).slice(0, listedCalls);
       return {
         clusterId: own.clusterId,
         self: own.id,
@@ -23,6 +27,7 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
         ...(otherClusters > 0 && { otherClusters }),
         waitingFor: own.autopilot?.waitingFor,
         app: appOf(Object.keys(own.membership.addresses), nodes),
+        ...(costliest.length > 0 && { costliest }),
         heap: heapUsage(),
         store: instruments.machineOverview?.(showNames),
       };

@@ -1,5 +1,5 @@
 import type { StateMachineVersion } from '@raft/core';
-import type { HeapUsage } from '@raft/core/internal';
+import type { CallCost, HeapUsage } from '@raft/core/internal';
 import type { ServerStatus } from '@raft/service';
 
 /** The node status fields that the page displays. */
@@ -34,6 +34,8 @@ export interface LiveReport {
   readonly waitingFor?: string | undefined;
   /** Present if a member runs a definition with a `version`. */
   readonly app?: AppReport | undefined;
+  /** The commands and queries on which the reporting node has spent the most time, in descending order. Absent if none has run. */
+  readonly costliest?: readonly CallCost[];
   /** The reporting node's heap, once it has been measured. */
   readonly heap?: HeapUsage | undefined;
   /** See `Instruments.machineOverview`. */

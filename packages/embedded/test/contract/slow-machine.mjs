@@ -1,0 +1,12 @@
+// A definition whose calls block their thread for as long as the caller says.
+import { defineTables, table } from '@raft/core';
+
+const block = (_db, ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+export default defineTables({
+  version: 1,
+  ...(import.meta.url.endsWith('?rows') && { replicate: 'rows' }),
+  tables: { rows: table() },
+  commands: { reprice: block },
+  queries: { report: block },
+});
