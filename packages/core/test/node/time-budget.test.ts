@@ -17,7 +17,9 @@ import type { Codec, RaftNode } from '../../src/index.js';
 import { watch } from './support/outcome.js';
 import { recorder } from './support/recorder.js';
 
-type AnyNode = RaftNode<unknown, unknown, unknown, any>;
+// oxlint-disable-next-line typescript/no-explicit-any -- Each test has its own definition.
+type Result = any;
+type AnyNode = RaftNode<unknown, unknown, unknown, Result>;
 
 /** The budget, the longest step, and the step that crosses the limit. */
 const BLOCK_MS = 52;
@@ -79,7 +81,7 @@ const start = async (create: () => object = counter(), options?: object) =>
 
 /** Subscribes, and returns the latest result of each viewer once all have one. */
 async function view(node: AnyNode, count: number, queryOf: (viewer: number) => unknown) {
-  const seen: any[] = times(count, () => undefined);
+  const seen: Result[] = times(count, () => undefined);
   const ends = times(count, (at) => node.subscribe(queryOf(at), (value) => void (seen[at] = value)));
   await clock.until(() => !seen.includes(undefined), 'every viewer has a result');
   await clock.pass(5);

@@ -54,7 +54,7 @@ export class SharedRun<Answer> implements Work, Reader {
       subscription.step(shares ? () => this.#resultFor(subscription) : undefined);
       if (shares && this.#isStale) subscription.refresh();
     }
-    if (this.waiting.size > 0) return true;
+    if (subscription !== undefined && this.waiting.size > 0) return true;
     this.#host.readSets.delete(this);
     this.#result = undefined;
     return false;
