@@ -82,7 +82,7 @@ export const simulateEdits = (options: RunOptions): Promise<SimulationResult> =>
 
 /** Like {@link simulateTables}, with `replicate: 'rows'` and members whose code differs. */
 export const simulateRows = (options: RunOptions): Promise<SimulationResult> =>
-  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (scene, _, rng) => new RowsRun(scene, rng) });
+  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (...args) => new RowsRun(...args) });
 
 interface Deploys {
   readonly drawProfile: (rng: Rng, nodes: number | undefined) => Profile;

@@ -1,5 +1,5 @@
 import { CommandVersionError } from '@raft/core';
-import type { LogIndex, NodeId, Term } from '@raft/core';
+import type { LogIndex, NodeId, NodeStatus, Term } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import { simulatedChecks } from '@raft/core/internal';
 import { tagged, untagged } from '../node/clients/tagged.js';
@@ -11,8 +11,10 @@ import { membersOf } from '../shared/ledger.js';
 import type { Process } from '../shared/process.js';
 import type { Rng } from '../shared/rng.js';
 import { must, Violation } from '../shared/violation.js';
+import { viewerSituations } from '../tables/audience.js';
 import { paceBuilds } from '../tables/builds.js';
 import { drawTablesProfile } from '../tables/node.js';
+import { Viewers } from '../tables/viewers.js';
 import { parse, serialize, versionOf } from '../versions/model.js';
 import { VersionedApplication } from '../versions/replay.js';
 import { awaitSwitch, until } from '../versions/run.js';
@@ -42,6 +44,7 @@ const UNEXPECTED_EVENTS = new Set<unknown>([
 
 const situations = [
   ...modelSituations,
+  ...viewerSituations,
   'runsOnUncommittedRows',
   'runsLost',
   'runsSkipped',
@@ -93,6 +96,7 @@ export class RowsRun implements VersionedRun {
   readonly counts: Record<string, number> = {};
   readonly #scene: VersionedScene;
   readonly #rng: Rng;
+  readonly #viewers: Viewers | undefined;
   readonly #plan: Plan;
   readonly #slowShare: number;
   readonly #releases = new Map<NodeId, Release>();
@@ -105,7 +109,7 @@ export class RowsRun implements VersionedRun {
   #offsetMs: number = Date.UTC(2030, 0);
   #isOver = (): boolean => false;
 
-  constructor(scene: VersionedScene, rng: Rng) {
+  constructor(scene: VersionedScene, profile: Profile, rng: Rng) {
     this.#scene = scene;
     this.#rng = rng;
     const rowVersions = rng.pick([[1, 3], [1, 3], [2], [2, 3], [1, 2], VERSIONS]);
@@ -125,6 +129,7 @@ export class RowsRun implements VersionedRun {
       }),
     );
     this.application.withTag = (tag) => tagged(tag, serialize(this.#drawCommand()));
+    this.#viewers = Viewers.draw(scene, profile, this.application, (name) => this.#count(name));
     // Clients do not read the notes, which only the final release is sure to have.
     const views = [...own.queries, ...VERSIONS.map((version) => ['show', `notes${version}`])];
     this.application.contents = async (machine) => views.map((view) => machine.query(view)).join('; ');
@@ -157,7 +162,8 @@ export class RowsRun implements VersionedRun {
       else this.#ran(id, process, index, { command: command.slice(), release, luck });
       return logged;
     };
-    return tagDefinition(instance, () => true, aroundRun);
+    const deployed = tagDefinition(instance, () => true, aroundRun);
+    return this.#viewers?.attach(id, process, deployed) ?? deployed;
   }
 
   #ran(id: NodeId, process: Process, index: LogIndex, run: LeaderRun): void {
@@ -179,9 +185,13 @@ export class RowsRun implements VersionedRun {
     if (network.cuts.length > 0) this.#count('slowRunsInPartition');
   }
 
-  /** Deploys each version once the previous one has had some writes, and in between restarts members with other code. */
   async run(isOver: () => boolean): Promise<void> {
     this.#isOver = isOver;
+    await Promise.all([this.#deployAll(isOver), this.#viewers?.run(isOver)]);
+  }
+
+  /** Deploys each version once the previous one has had some writes, and in between restarts members with other code. */
+  async #deployAll(isOver: () => boolean): Promise<void> {
     const [rng, scene] = [this.#rng, this.#scene];
     const { commands } = scene.invariants;
     const wait = (): Promise<void> => scene.sleep(rng.between(0, scene.profile.node.electionTimeoutMs.max));
@@ -203,6 +213,10 @@ export class RowsRun implements VersionedRun {
     if (!member.isUp) return;
     member.crash();
     member.restart();
+  }
+
+  stepped(status: NodeStatus): void {
+    this.#viewers?.stepped(status);
   }
 
   logged(id: NodeId, event: unknown, message: string): void {
@@ -235,6 +249,7 @@ export class RowsRun implements VersionedRun {
     this.#offsetMs += LAST_DEADLINE_MS;
     const hasNoOrders = (): boolean => scene.leader?.machine.query(['show', 'orders']) === '';
     await until(scene, 'overdue alarms do not fire', ALARMS_MS, hasNoOrders);
+    await this.#viewers?.finish();
     for (const run of this.#runs.values()) {
       const isCommitted = this.#isCommitted(run);
       if (!isCommitted) this.#count('runsLost');

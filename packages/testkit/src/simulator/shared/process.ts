@@ -40,6 +40,9 @@ export class Process implements Clock {
   #suspendedAt: number | undefined;
   /** Virtual time at which the last call of `block` ends. */
   #blockedUntil = 0;
+  #unblock: ScheduledEvent | undefined;
+  /** Number of deferred tasks that have not run. */
+  #deferred = 0;
   /** Number of pauses so far; identifies the current one. */
   pauses = 0;
 
@@ -56,6 +59,11 @@ export class Process implements Clock {
 
   get isRunning(): boolean {
     return this.isAlive && !this.isPaused;
+  }
+
+  /** Whether the process only waits for timers and I/O. */
+  get isIdle(): boolean {
+    return this.isRunning && this.blockedMs === 0 && this.#deferred === 0;
   }
 
   /** How far the current task is ahead of virtual time, because it has called {@link block}. */
@@ -114,7 +122,12 @@ export class Process implements Clock {
   }
 
   defer(task: () => void): void {
-    this.#agenda.after(this.#rng.within(this.#profile.turnDelayMs), () => this.run('deferred', task));
+    this.#deferred++;
+    const run = (): void => {
+      this.#deferred--;
+      task();
+    };
+    this.#agenda.after(this.#rng.within(this.#profile.turnDelayMs), () => this.run('deferred', run));
   }
 
   /** Runs a task immediately, or after the current pause. The task is dropped if the process has exited. */
@@ -136,7 +149,8 @@ export class Process implements Clock {
     this.#floor = this.now() + ms * this.#profile.clockRate;
     this.#blockedUntil = this.#agenda.now + this.blockedMs + ms;
     this.pauses++;
-    this.#agenda.at(this.#blockedUntil, () => this.#release());
+    this.#unblock?.cancel();
+    this.#unblock = this.#agenda.at(this.#blockedUntil, () => this.#release());
   }
 
   pause(): void {

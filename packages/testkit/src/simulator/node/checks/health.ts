@@ -55,11 +55,12 @@ export class HealthChecks {
 
   #checkHang({ id, healthy }: NodeStatus, hungSince: number | undefined): void {
     const { min, max } = this.#options.electionTimeoutMs;
-    const { pauses } = this.#process;
+    const { blockedMs, pauses } = this.#process;
     // Use a clock that does not jump to measure how long the node has had to detect the hang.
     const at = this.#process.steadyNow();
     if (hungSince === undefined || this.#process.now() < hungSince + max) this.#overdue = undefined;
-    else if (this.#overdue?.pauses !== pauses) this.#overdue = { at, pauses };
+    // The node cannot notice anything until the current task has ended.
+    else if (this.#overdue?.pauses !== pauses) this.#overdue = { at: at + blockedMs, pauses };
     else must(!healthy || at < this.#overdue.at + min, () => `${id} reports healthy while its state machine hangs`);
   }
 
