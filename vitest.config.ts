@@ -25,7 +25,7 @@ const background = [
 // Each of these keeps two cores busy with processes that must meet the default timeouts.
 const alone = [
   'packages/embedded/test/shared/pm2.long.test.ts',
-  'tests/process/failures/deploys.long.test.ts',
+  'tests/process/failures/{deploys,viewers}.long.test.ts',
   'tests/process/full-disk/*.long.test.ts',
 ];
 // This one runs the build, which other tests must not see half written.
