@@ -20,6 +20,7 @@ const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
   library: 'writes and reads of the three kinds of definitions and raw bytes, compared with hashicorp/raft',
   transfers: 'transactions on tables through connect(), compared with replicated PostgreSQL',
+  viewers: 'writes per second, event-loop pauses and stale results under thousands of subscriptions',
   coordination: 'lock handoffs, compared with etcd and Redis',
   web: 'requests per second of Express with sessions and a rate limit, compared with Redis',
   etcd: 'writes and reads through --etcd-listen, compared with etcd under the same load generator',

@@ -16,6 +16,15 @@ test('the transfers benchmark runs replicated PostgreSQL', options, async ({ ski
   expect(results.at(-1)).toMatchObject({ system: 'PostgreSQL', callers: 60 });
 });
 
+test('the viewers benchmark brings every viewer up to date', options, async () => {
+  const results = await runBenchmark('viewers', '--rounds 1 --seconds 1 --warm-up-calls 100 --viewers 100'.split(' '));
+  expect(results).toMatchObject([
+    { queries: 'none', viewers: 0, stalestMs: 0 },
+    { queries: 'one', viewers: 100 },
+    { queries: 'personal', viewers: 100 },
+  ]);
+});
+
 test('a rolling deploy adds a field without an election or a failed write', options, async () => {
   const [summary] = await runBenchmark('versions', ['--scenarios', 'add-field', '--rows', '5000', '--rate', '60']);
   expect(summary).toMatchObject({ rows: 5000, elections: 0, 'failed writes': 0 });
