@@ -319,17 +319,34 @@ describe('beyond the budget, a subscription', () => {
     expect(seen.filter((value) => value.isHalfDone)).toEqual([]);
   });
 
-  test('that has ended is not called, and leaves nothing in the queue', async () => {
+  test.each([personal, (viewer: number) => ['page', { viewer }]])(
+    'that has ended is not called, and leaves nothing in the queue (%#)',
+    async (queryOf) => {
+      const node = await start();
+      const seen = await view(node, 400, (viewer) => queryOf(viewer % 300));
+      await clock.done(node.propose(['add']).then(() => seen.ends.forEach((end) => end())));
+      await clock.pass(100);
+      expect(seen.filter(({ n }) => n === 1)).toHaveLength(51);
+      // A slice that found anything in the queue would log that the subscriptions are behind.
+      expect(warnings).toEqual([]);
+    },
+  );
+
+  test.each([
+    [0, 1],
+    [8, 8],
+    [100, 20],
+  ])('that waits next to other work of %i ms gets slices of %i ms', async (otherMs, sliceMs) => {
     const node = await start();
-    const seen = await view(node, 400, (viewer) => personal(viewer % 300));
+    await view(node, 1000, personal);
     await clock.done(node.propose(['add']));
-    for (const end of seen.ends) end();
-    const before = structuredClone([...seen]);
-    // A queue that is empty gives the next subscription a new budget, so it does not share.
-    await clock.iterate();
-    await view(node, 40, () => ['page']);
-    await clock.done(node.propose(['add']));
-    expect([[...seen], runs]).toEqual([before, 40]);
+    await clock.pass(10);
+    runs = 0;
+    for (let count = 0; count < 10; count++) {
+      clock.work(otherMs);
+      await clock.iterate();
+    }
+    expect(runs).toBe(10 * sliceMs);
   });
 
   test.each([
@@ -371,6 +388,15 @@ describe('beyond the budget, a read', () => {
     await clock.until(() => pending(reads) === 0, 'the reads are done');
     expect(runs).toBe(1000);
     expect(clock.takeLongestMs()).toBeLessThanOrEqual(BLOCK_MS);
+  });
+
+  test('gets slices of 50 ms, so that the queue keeps up with what the node served before', async () => {
+    const node = await start();
+    times(1000, () => watch(node.read(['page'])));
+    await clock.until(() => runs > 0, 'the reads are queued');
+    runs = 0;
+    for (let count = 0; count < 10; count++) await clock.iterate();
+    expect(runs).toBe(500);
   });
 
   test('does not delay a barrier', async () => {
