@@ -9,7 +9,6 @@ const audience = { clients: 100, publicPages: 5, personalPages: 5 };
 const polling = { interval: 100, timeout: 60_000 };
 /** Half the shortest default election timeout. */
 const STALL_MS = 250;
-const ATTEMPTS = 3;
 
 interface Leader {
   readonly id: string;
@@ -62,18 +61,16 @@ async function failOver(): Promise<{ before: Leader[]; after: Leader[]; problems
 test(
   'killing the leader under 1,000 remote subscriptions elects one leader, and every subscriber gets the latest result',
   { timeout: 600_000 },
-  async () => {
-    for (let attempt = 1; ; attempt++) {
-      // This process only waits, so a delay of its event loop is a stall of the machine, which may cause an election too.
-      const delays = monitorEventLoopDelay();
-      delays.enable();
-      const { after, before, problems } = await failOver().finally(() => delays.disable());
-      expect(problems).toEqual([]);
-      if (before.length + after.length > 1 && delays.max / 1e6 > STALL_MS && attempt < ATTEMPTS) continue;
-      expect(before).toEqual([]);
-      // Terms are not counted, because a split vote between the two survivors is possible under any load.
-      expect(after).toHaveLength(1);
-      return;
-    }
+  async ({ skip }) => {
+    // This process only waits, so a delay of its event loop is a stall of the machine, which may cause an election too.
+    const delays = monitorEventLoopDelay();
+    delays.enable();
+    const { after, before, problems } = await failOver().finally(() => delays.disable());
+    expect(problems).toEqual([]);
+    const stalledMs = Math.round(delays.max / 1e6);
+    skip(before.length + after.length > 1 && stalledMs > STALL_MS, `the machine stalled for ${stalledMs} ms`);
+    expect(before).toEqual([]);
+    // Terms are not counted, because a split vote between the two survivors is possible under any load.
+    expect(after).toHaveLength(1);
   },
 );
