@@ -15,7 +15,7 @@ export const description = `Measures ticket sales while viewers subscribe to the
 processes with file storage and default options. Each process has its own viewers and buyers, and a buyer pauses for
 100 ms after each sale. The viewers have "one" query, or "personal" queries that differ in an argument.
 
-A query blocks the event loop by sleeping, so the figures are those of members that have a core each for their queries.
+A query blocks the event loop by sleeping, so the figures apply to members that have a core each for their queries.
 The builds take turns in each round. Fails if a viewer does not get the latest result after the sales have ended.`;
 
 export const flags = {

@@ -176,7 +176,7 @@ export class Metrics {
     const ofPeer = { labelNames: ['peer'] as const, registers };
     const lag = 'Number of entries by which the peer lags behind the leader (leader only)';
     this.#lag = new prom.Gauge({ name: 'raft_peer_lag_entries', help: lag, ...ofPeer });
-    const responsive = '1 if the peer responds; otherwise its lag may be that of a disk that it has lost (leader only)';
+    const responsive = '1 if the peer responds; otherwise its lag may describe a disk that it has lost (leader only)';
     this.#responsive = new prom.Gauge({ name: 'raft_peer_responsive', help: responsive, ...ofPeer });
     const readmission = '1 if the peer has lost its data, and its vote does not count yet (leader only)';
     this.#readmissions = new prom.Gauge({ name: 'raft_peer_awaits_readmission', help: readmission, ...ofPeer });

@@ -81,7 +81,7 @@ export function lagOf({ id, status }: LiveNode, leader: LiveNode | undefined): n
   // A new leader has no match index for an unreachable follower, so use its last commit index as a lower bound.
   const match = leader.status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
   const { firstIndex, lastIndex } = leader.status;
-  // The match index may be that of a lost disk until the leader reaches the node. After that, it is fresher than `status`.
+  // The match index may describe a lost disk until the leader reaches the node. After that, it is fresher than `status`.
   const stored = status === undefined || status.leaderId === leader.id ? match : Math.min(match, status.lastIndex);
   const lag = Math.max(0, lastIndex - Math.max(stored, status?.commitIndex ?? 0));
   // Forming or healing a cluster skips indexes. A node from before that gap lacks at least the leader's whole log.

@@ -63,7 +63,7 @@ export interface MemberReadiness {
 }
 
 /**
- * Says why it is not yet safe to stop, move or empty the next member. `statuses` are those of the servers that responded
+ * Says why it is not yet safe to stop, move or empty the next member. `statuses` come from the servers that responded
  * in one poll. They may include servers that are not members, and a later status of a server replaces an earlier one.
  *
  * Read the leader's status last. A member with a new disk can have caught up before it learns that it has lost its vote,
@@ -136,8 +136,8 @@ function problemOf(member: PolledStatus, { leader, baseline, stores }: Evidence)
     return { reason: 'awaits_readmission', text: 'has lost its data, and its vote does not count yet' };
   if (peer?.responsive === false) return { reason: 'not_heard', text: `does not respond to leader ${leader.id}` };
 
-  // A node applies only entries that it has stored. The leader's match index alone proves nothing, because it may be
-  // that of a lost disk.
+  // A node applies only entries that it has stored. The leader's match index alone proves nothing, because it may
+  // describe a lost disk.
   const target = Math.max(baseline.commitIndex, membership.index);
   const reached = Math.min(appliedIndex, peer?.matchIndex ?? appliedIndex);
   if (reached < target) return { reason: 'catching_up', text: `is catching up: at entry ${reached} of ${target}` };

@@ -51,7 +51,7 @@ function isRemovedInLog({ configurationIndex, configurations, follower, id, opti
   // Require an earlier membership, because a node that is about to join is also missing from the configuration.
   const last = configurations.since(0).findLast(({ configuration }) => membersOf(configuration).has(id));
   if (last === undefined || last.index === configurationIndex) return false;
-  // A removal from before the leader's first contact is that of an earlier node with this ID, unless the store is the same.
+  // A removal from before the leader's first contact concerns an earlier node with this ID, unless the store is the same.
   const isOwn = options.storeId === '' || last.configuration.stores[id] === options.storeId;
   return isOwn || configurationIndex > (follower?.firstCommit ?? Number.POSITIVE_INFINITY);
 }

@@ -205,7 +205,7 @@ export class Reads<Query, Answer> {
 
   /**
    * Runs the query now or in its turn. A later state also satisfies the read, because it has every write that the read
-   * index covers. So the read stays valid if the lease or the leadership ends while it is queued.
+   * index covers. So the read stays valid if the lease expires or the leader steps down while it is queued.
    */
   #release(read: Read<Query, Answer>, task?: () => void): void {
     if (this.#host.isBounded(read.query)) return task === undefined ? this.#runQuery(read) : task();
