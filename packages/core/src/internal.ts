@@ -24,7 +24,7 @@ export { isBytes, isCollection, isError, isInstance } from './util/realms.js';
 export { LagReport } from './util/lag-report.js';
 export { realTime } from './util/real-time.js';
 export { TransferWindow } from './util/transfer-window.js';
-export { WorkQueue } from './util/work-queue.js';
+export { DRAIN_MS, WorkQueue } from './util/work-queue.js';
 export { describeWipe } from './util/remedies.js';
 export { shellWord } from './util/shell-word.js';
 export { describeSuggestion } from './util/suggestion.js';

@@ -84,6 +84,18 @@ test('a queued listener is not called after its subscription has ended', async (
   expect(seen[400]).toEqual([1]);
 });
 
+test('close() first passes the received results to queued listeners, for up to 500 ms', async () => {
+  const { clock, client, node, view } = await start();
+  const seen = await view(1000);
+  await clock.done(node.propose(['add']));
+  await clock.until(() => seen[0]!.length === 2, 'the first listener has the write');
+  const served = () => seen.filter((list) => list.length === 2).length;
+  const before = served();
+  client.close();
+  await clock.pass(1000);
+  expect(served() - before).toBe(500);
+});
+
 test('an error does not replace the queued result of a listener that has no onError', async () => {
   const { clock, client, node } = await start();
   const seen = times(2000, () => 0);

@@ -76,10 +76,8 @@ import { MachineWarnings } from './machine/warnings.js';
 import { prepareStartup } from './start/startup.js';
 import type { Startup } from './starting.js';
 import { statusOf } from './status.js';
+import { drainQueues } from './reads/drain.js';
 import { prepareStop } from './prepare-stop.js';
-
-/** Milliseconds for which a stopping node delivers the results that are still queued. */
-const DRAIN_MS = 500;
 
 /** The node returned by `createNode`. It handles startup and shutdown, and passes API calls to the {@link Driver}. */
 export class Node<Command, Result, Query, Answer> implements RaftNode<Command, Result, Query, Answer> {
@@ -193,17 +191,21 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       graceMs: () => raft.electionTimeoutMs.max,
       scheduleStep: () => this.#driver?.steps.schedule(),
     });
+    const isApplying = (): boolean => this.#driver?.isApplying === true;
     // Reads do not merge as reruns do, so a queue that got less time than the budget might never end.
-    this.#readQueue = new WorkQueue(clock, { minSliceMs: BUDGET_MS });
+    this.#readQueue = new WorkQueue(clock, { minSliceMs: BUDGET_MS, isHeld: isApplying });
     this.#subscriptions = new Subscriptions(traits, {
       clock,
       logger,
       inContext: this.#lease.inContext,
       barrier: (signal) => this.barrier({ signal }),
-      isApplying: () => this.#driver?.isApplying === true,
+      isApplying,
       query: (query, later) => this.#driver!.query(query as Query, later),
     });
-    this.#events.on('applied', () => this.#subscriptions.refresh());
+    this.#events.on('applied', () => {
+      this.#subscriptions.refresh();
+      this.#readQueue.resume();
+    });
     this.#sessionCalls = new SessionCalls(
       {
         clock,
@@ -320,9 +322,8 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       if (this.#handover !== undefined) this.#jobs.close(new NodeStoppedError(`node ${this.id} is stopping`));
     }
     if (this.#handover !== undefined) await this.#handover;
-    const until = this.#options.clock.now() + DRAIN_MS;
-    this.#subscriptions.drain(until);
-    this.#readQueue.workUntil(until);
+    const drained = drainQueues([...this.#subscriptions.queues, this.#readQueue], this.#options.clock, this.#events);
+    if (drained !== undefined) await drained;
     try {
       await this.#close({ isClean: true });
     } finally {

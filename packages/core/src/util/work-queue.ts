@@ -2,6 +2,8 @@ import type { Clock } from '../clock.js';
 
 /** Milliseconds for which a queue works synchronously in one event-loop iteration. Below that, nothing is queued. */
 export const BUDGET_MS = 50;
+/** Milliseconds for which a node that stops, or a client that closes, delivers the results that are still queued. */
+export const DRAIN_MS = 500;
 /** By default, queued work runs for as long as other work has just run, within these limits in milliseconds. */
 const MIN_SLICE_MS = 1;
 const MAX_SLICE_MS = 20;
@@ -42,7 +44,8 @@ export class WorkQueue {
   #spentMs = 0;
   #longestMs = 0;
   #scheduledAt = 0;
-  #state: 'idle' | 'scheduled' | 'held' = 'idle';
+  #isScheduled = false;
+  #hasMissedSlice = false;
   #isWorking = false;
 
   constructor(clock: Clock, options: WorkQueueOptions = {}) {
@@ -52,6 +55,11 @@ export class WorkQueue {
 
   get isEmpty(): boolean {
     return this.#current === undefined && this.#queued.size === 0;
+  }
+
+  /** Whether work is queued and must wait for {@link resume}. */
+  get isHeld(): boolean {
+    return !this.isEmpty && this.#options.isHeld?.() === true;
   }
 
   /** Whether new work runs synchronously. The longest step does not count, so one slow query or pause changes nothing. */
@@ -80,12 +88,12 @@ export class WorkQueue {
 
   /** Runs the slice that was missed while the queue was held. */
   resume(): void {
-    if (this.#state === 'held') this.#slice();
+    if (this.#hasMissedSlice) this.#slice();
   }
 
   /** Does queued work until the clock reaches `until`. Does at least one step, unless the queue is held. */
   workUntil(until: number): void {
-    if (this.#isWorking || this.#options.isHeld?.() === true) return;
+    if (this.#isWorking || this.isHeld) return;
     this.#isWorking = true;
     try {
       const queued = this.#queued.values();
@@ -111,20 +119,25 @@ export class WorkQueue {
   }
 
   #schedule(): void {
-    if (this.#state !== 'idle') return;
-    this.#state = 'scheduled';
-    this.#scheduledAt = this.#clock.now();
-    this.#clock.defer(() => this.#slice());
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    // A slice that was missed keeps the share of time that it has waited for.
+    if (!this.#hasMissedSlice) this.#scheduledAt = this.#clock.now();
+    this.#clock.defer(() => {
+      this.#isScheduled = false;
+      this.#slice();
+    });
   }
 
   #slice(): void {
-    const { isHeld, minSliceMs = MIN_SLICE_MS, observer } = this.#options;
-    const wasBehind = !this.isEmpty;
-    if (wasBehind && isHeld?.() === true) return void (this.#state = 'held');
+    const { minSliceMs = MIN_SLICE_MS, observer } = this.#options;
     this.#spentMs = this.#longestMs = 0;
+    this.#hasMissedSlice = this.isHeld;
+    if (this.#hasMissedSlice) return;
+    const wasBehind = !this.isEmpty;
     const now = this.#clock.now();
     if (wasBehind) this.workUntil(now + Math.max(minSliceMs, Math.min(now - this.#scheduledAt, MAX_SLICE_MS)));
-    this.#state = 'idle';
+    this.#scheduledAt = this.#clock.now();
     observer?.sliced(wasBehind, this.isEmpty);
     // What this slice has spent counts toward the budget until the next one.
     if (wasBehind) this.#schedule();

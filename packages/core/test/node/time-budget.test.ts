@@ -94,6 +94,18 @@ const personal = (viewer: number) => ['page', viewer];
 const allSee = (seen: { n: number }[], n: number) =>
   clock.until(() => seen.every((value) => value.n === n), `every viewer sees ${n}`);
 
+/** A node whose `apply` waits for `applyMs` when it is half done. */
+async function startAsynchronous(applyMs = 10) {
+  const state = { isHalfDone: false };
+  const machine = recorder(async () => {
+    state.isHalfDone = true;
+    await new Promise<void>((resolve) => clock.setTimer(clock.now() + applyMs, resolve));
+    state.isHalfDone = false;
+  });
+  const query = () => costing(1, { ...state, n: machine.applied.length });
+  return { node: await start(() => ({ ...machine, query })), state };
+}
+
 describe('within the budget', () => {
   test('every listener has run, with its own query, when propose resolves', async () => {
     const node = await start();
@@ -298,14 +310,7 @@ describe('beyond the budget, a subscription', () => {
   });
 
   test('never sees half of an asynchronous apply, and is not starved by constant ones', async () => {
-    let isHalfDone = false;
-    const machine = recorder(async () => {
-      isHalfDone = true;
-      await new Promise<void>((resolve) => clock.setTimer(clock.now() + 10, resolve));
-      isHalfDone = false;
-    });
-    const query = () => costing(1, { isHalfDone, n: machine.applied.length });
-    const node = await start(() => ({ ...machine, query }));
+    const { node } = await startAsynchronous();
     const seen: { isHalfDone: boolean; n: number }[] = [];
     times(200, () => node.subscribe('all', (value) => void seen.push(value)));
     await clock.until(() => seen.length === 200, 'every viewer has a result');
@@ -316,6 +321,21 @@ describe('beyond the budget, a subscription', () => {
       expect(++written).toBeLessThan(2000);
       await clock.iterate();
     }
+    expect(seen.filter((value) => value.isHalfDone)).toEqual([]);
+  });
+
+  test.each([
+    { applyMs: 10, stale: 0 },
+    { applyMs: 1000, stale: expect.toSatisfy((count) => count > 100) },
+  ])('gets its result at a stop during an apply of $applyMs ms, if it ends in time', async ({ applyMs, stale }) => {
+    const { node, state } = await startAsynchronous(applyMs);
+    const seen = await view(node, 200, String);
+    await clock.done(node.propose('acknowledged').then(() => void watch(node.propose('half done'))));
+    await clock.until(() => state.isHalfDone, 'the second write is being applied');
+    const stoppedAt = clock.now();
+    await clock.done(node.stop());
+    expect(clock.now() - stoppedAt).toBeLessThan(510);
+    expect(seen.filter(({ n }) => n === 0).length).toEqual(stale);
     expect(seen.filter((value) => value.isHalfDone)).toEqual([]);
   });
 
@@ -397,6 +417,20 @@ describe('beyond the budget, a read', () => {
     runs = 0;
     for (let count = 0; count < 10; count++) await clock.iterate();
     expect(runs).toBe(500);
+  });
+
+  test('does not see half of an asynchronous apply, and is not starved by constant ones', async () => {
+    const { node } = await startAsynchronous();
+    const reads = times(1000, () => watch(node.read('all')));
+    await clock.until(() => runs > 0, 'the reads are queued');
+    for (let written = 0; pending(reads) > 0; written++) {
+      expect(written).toBeLessThan(2000);
+      watch(node.propose('write'));
+      clock.work(1);
+      await clock.iterate();
+    }
+    expect(new Set(reads.map(({ value }) => value?.isHalfDone))).toEqual(new Set([false]));
+    expect(reads.filter(({ value }) => value.n > 0).length).toBeGreaterThan(500);
   });
 
   test('does not delay a barrier', async () => {

@@ -99,10 +99,8 @@ export class Subscriptions<Answer> {
     this.#reruns.work.resume();
   }
 
-  /** Delivers the queued results until the clock reaches `until`. */
-  drain(until: number): void {
-    this.#reruns.work.workUntil(until);
-    this.#starts.work.workUntil(until);
+  get queues(): readonly WorkQueue[] {
+    return [this.#reruns.work, this.#starts.work];
   }
 
   observe(): void {
@@ -116,7 +114,6 @@ export class Subscriptions<Answer> {
   stop(): void {
     this.#traits.changes?.observers.delete(this.#readSets);
     for (const subscription of this.#all) subscription.stop();
-    this.#starts.work.clear();
-    this.#reruns.work.clear();
+    for (const queue of this.queues) queue.clear();
   }
 }

@@ -1,5 +1,5 @@
 import { AbortedError, type RaftError, type SubscribeOptions } from '@raft/core';
-import { checkType, LagReport, onErrorOf, WorkQueue } from '@raft/core/internal';
+import { checkType, DRAIN_MS, LagReport, onErrorOf, WorkQueue } from '@raft/core/internal';
 import type { ValueFormat } from '../../wire/values.js';
 import type { Dispatcher } from '../stages/dispatcher.js';
 import { callNameOf, type StateMachineAnswer } from '../call/state-machine-protocol.js';
@@ -45,6 +45,11 @@ export class ClientSubscriptions implements FeedHost {
       feed.delete(subscriber);
       if (feed.isEmpty) this.#feeds.delete(key);
     };
+  }
+
+  /** Passes the results that the client has received to the listeners that still wait for them. */
+  drain(): void {
+    this.listeners.workUntil(this.dispatcher.options.clock.now() + DRAIN_MS);
   }
 
   mayWarn(kind: 'polling' | 'retry'): boolean {
