@@ -136,11 +136,16 @@ describe('a newcomer that has not applied the log', () => {
     expect(outcome.value).toMatchObject({ voters: ['2'] });
   });
 
-  test.each(['a new id', 'an emptied disk'])(
+  test.each(['a new id', 'an emptied disk', 'an emptied disk that gets a snapshot'])(
     'does not delay a change that does not need it, and does not count after its promotion: %s',
     async (kind) => {
-      await start();
-      const id = kind === 'an emptied disk' ? '3' : '4';
+      await start({ options: { retainedEntries: 0 } });
+      if (kind.endsWith('snapshot')) {
+        const snapshot = watch(leader().snapshot());
+        await cluster.clock.until(() => snapshot.end === 'done', 'the snapshot is taken');
+        await expectWrite();
+      }
+      const id = kind === 'a new id' ? '4' : '3';
       const held = heldMachine();
       if (id === '3') await restartEmpty(id, { stateMachine: held.stateMachine });
       else {
@@ -370,10 +375,13 @@ test('a removed node reports its removal once if a voter tells it, and the rest 
   expect(logEvents.filter((event) => event === 'removed')).toHaveLength(1);
 });
 
-test('a former voter does not tell a node that looks for the leader that it was removed', async () => {
+test.each([
+  { former: 'removed', what: { remove: ['2'] }, tells: false },
+  { former: 'demoted', what: { learners: ['2'] }, tells: true },
+])('a $former voter tells a node that looks for the leader of its removal: $tells', async ({ what, tells }) => {
   await start();
   await change({ remove: ['3'] });
-  await change({ remove: ['2'] });
+  await change(what);
   await cluster.clock.advance(2000);
   const { groupId, term } = leader().status();
   const query = { type: 'requestVote', from: '3', term, preVote: true, leaderQuery: true } as const;
@@ -388,7 +396,7 @@ test('a former voter does not tell a node that looks for the leader that it was 
       .member(id)
       .sends.flat()
       .some((message) => 'removedBy' in message);
-  expect([reports('1'), reports('2')]).toEqual([true, false]);
+  expect([reports('1'), reports('2')]).toEqual([true, tells]);
 });
 
 test('a voter that has lost its disk and is then removed reports that', async () => {

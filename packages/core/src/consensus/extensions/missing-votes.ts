@@ -51,9 +51,12 @@ export function recordRemoval(state: RaftState, { removedBy }: RequestVoteRespon
  * Returns the index of the committed configuration that excludes the candidate. Returns undefined if a later
  * configuration includes it, or if the candidate's log is ahead and may contain such a configuration.
  */
-export function removalOf({ configurations, isVoter, log }: RaftState, candidate: RequestVote): LogIndex | undefined {
+export function removalOf(
+  { configuration, configurations, id, log }: RaftState,
+  candidate: RequestVote,
+): LogIndex | undefined {
   // A node that replays the log asks the voters of an old configuration. One that has left cannot know that it was added again.
-  if (candidate.leaderQuery === true && !isVoter) return undefined;
+  if (candidate.leaderQuery === true && !membersOf(configuration).has(id)) return undefined;
   const { index } = configurations.at(log.commitIndex);
   // The initial configuration cannot have removed a member.
   if (log.isBehind(candidate.lastLogIndex, candidate.lastLogTerm) || index <= 1) return undefined;
