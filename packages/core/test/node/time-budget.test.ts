@@ -433,6 +433,19 @@ describe('beyond the budget, a read', () => {
     expect(reads.filter(({ value }) => value.n > 0).length).toBeGreaterThan(500);
   });
 
+  test('that a slow asynchronous apply has held up runs before the next batch, in slices', async () => {
+    const { node } = await startAsynchronous(500);
+    const calls: { end: string }[] = [];
+    for (let sent = clock.now(), end = sent + 15_000; sent < end; await clock.iterate()) {
+      for (; sent < clock.now(); sent += 2) calls.push(watch(node.read('all')));
+      if (calls.length % 20 === 0) calls.push(watch(node.propose('write')));
+    }
+    await clock.until(() => pending(calls) === 0, 'all calls have ended');
+    expect(new Set(calls.map(({ end }) => end))).toEqual(new Set(['done']));
+    expect(node.status().appliedIndex).toBeGreaterThan(50);
+    expect(clock.takeLongestMs()).toBeLessThan(160);
+  });
+
   test('does not delay a barrier', async () => {
     const node = await start();
     const reads = times(1000, () => watch(node.read(['page'])));

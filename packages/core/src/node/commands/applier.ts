@@ -43,6 +43,8 @@ export interface ApplierHost<Result> {
   /** See `MachineTraits.pause`. */
   readonly pause?: (() => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
+  /** See `Reads.backlog`. */
+  readBacklog?(): Promise<void> | undefined;
   /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
@@ -199,6 +201,8 @@ export class Applier<Command, Result> {
 
   /** Passes a batch to the state machine in parts, and ends it early once it reaches the limit. */
   #apply(fetched: readonly Entry[]): void {
+    const backlog = this.#host.readBacklog?.();
+    if (backlog !== undefined) return this.#waitFor(backlog);
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
     const pause = this.#host.pause?.();
     if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause.ended);
