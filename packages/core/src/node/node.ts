@@ -202,7 +202,10 @@ export class Node<Command, Result, Query, Answer> implements RaftNode<Command, R
       isApplying,
       query: (query, later) => this.#driver!.query(query as Query, later),
     });
-    this.#events.on('applied', () => this.#subscriptions.refresh());
+    this.#events.on('applied', () => {
+      this.#subscriptions.refresh();
+      this.#readQueue.resume();
+    });
     this.#sessionCalls = new SessionCalls(
       {
         clock,

@@ -86,11 +86,9 @@ export class WorkQueue {
     this.#current = undefined;
   }
 
-  /** Runs the slice that was missed while the queue was held, if any. Returns true if that slice has left work. */
-  resume(): boolean {
-    if (!this.#hasMissedSlice) return false;
-    this.#slice();
-    return !this.isEmpty;
+  /** Runs the slice that was missed while the queue was held. */
+  resume(): void {
+    if (this.#hasMissedSlice) this.#slice();
   }
 
   /** Does queued work until the clock reaches `until`. Does at least one step, unless the queue is held. */

@@ -433,7 +433,7 @@ describe('beyond the budget, a read', () => {
     expect(reads.filter(({ value }) => value.n > 0).length).toBeGreaterThan(500);
   });
 
-  test('that a slow asynchronous apply has held up runs before the next batch, in slices', async () => {
+  test('gets enough time between slow asynchronous batches', async () => {
     const { node } = await startAsynchronous(500);
     const calls: { end: string }[] = [];
     for (let sent = clock.now(), end = sent + 15_000; sent < end; await clock.iterate()) {
@@ -444,6 +444,14 @@ describe('beyond the budget, a read', () => {
     expect(new Set(calls.map(({ end }) => end))).toEqual(new Set(['done']));
     expect(node.status().appliedIndex).toBeGreaterThan(50);
     expect(clock.takeLongestMs()).toBeLessThan(160);
+  });
+
+  test('delays the next asynchronous batch only in proportion to the last one', async () => {
+    const { node } = await startAsynchronous(10);
+    const reads = times(4000, () => watch(node.read('all')));
+    await clock.until(() => runs > 0, 'the reads are queued');
+    for (let count = 0; count < 3; count++) await clock.done(node.propose('write'));
+    expect(pending(reads)).toBeGreaterThan(2000);
   });
 
   test('does not delay a barrier', async () => {

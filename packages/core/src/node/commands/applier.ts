@@ -20,6 +20,11 @@ import type { Pause } from './pause.js';
 const MAX_BATCH_BYTES = 1024 * 1024;
 /** Small entries are prefetched for several batches, because every storage read costs disk I/O. */
 const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
+/**
+ * Queued reads wait for an asynchronous batch, so slow batches would leave them almost no time. They get up to this many
+ * times the batch's duration before the next one. Without a limit, too many reads would stop the writes.
+ */
+const READ_SHARE = 4;
 
 type Machine<Command, Result> = StateMachine<Command, Result, never, unknown> & {
   upgraded?(version: number, kind?: SwitchKind, rows?: string): void;
@@ -43,8 +48,7 @@ export interface ApplierHost<Result> {
   /** See `MachineTraits.pause`. */
   readonly pause?: (() => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
-  /** See `Reads.backlog`. */
-  readBacklog?(): Promise<void> | undefined;
+  hasQueuedReads?(): boolean;
   /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
@@ -69,6 +73,8 @@ export class Applier<Command, Result> {
   #afterBatch: (() => void)[] = [];
   /** The most recent batch that the state machine applied asynchronously. */
   #batch: Promise<unknown> | undefined;
+  /** Until this time, queued reads go before the next batch. */
+  #readsUntil: number = Number.NEGATIVE_INFINITY;
   /** Entries prefetched with an earlier batch. They are committed, so they cannot become stale. */
   #fetched: readonly Entry[] = [];
   /** When the pending batch or read began, and when the pause began; Infinity if there is none. */
@@ -165,6 +171,9 @@ export class Applier<Command, Result> {
   /** Applies the next batch. Stays synchronous unless the storage or the state machine returns a promise. */
   #step(): void {
     if (this.#isStopped || this.#isPaused) return;
+    if (this.#host.hasQueuedReads?.() === true && this.#host.clock.now() < this.#readsUntil) {
+      return this.#waitFor(Promise.resolve());
+    }
     try {
       const from = this.appliedIndex + 1;
       const to = Math.min(this.#target, this.appliedIndex + MAX_FETCHED_ENTRIES);
@@ -201,8 +210,6 @@ export class Applier<Command, Result> {
 
   /** Passes a batch to the state machine in parts, and ends it early once it reaches the limit. */
   #apply(fetched: readonly Entry[]): void {
-    const backlog = this.#host.readBacklog?.();
-    if (backlog !== undefined) return this.#waitFor(backlog);
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
     const pause = this.#host.pause?.();
     if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause.ended);
@@ -245,7 +252,10 @@ export class Applier<Command, Result> {
       if (part instanceof Promise) {
         limit.allowLargeParts();
         this.#batch = part;
+        const startedAt = this.#host.clock.now();
         return this.#await(part, (resolved) => {
+          const now = this.#host.clock.now();
+          this.#readsUntil = now + READ_SHARE * (now - startedAt);
           collect(commands, resolved);
           finish();
         });

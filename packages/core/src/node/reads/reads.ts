@@ -84,7 +84,6 @@ export class Reads<Query, Answer> {
   readonly #forward: boolean;
   readonly #backoff: LeaderBackoff;
   readonly #queue: WorkQueue;
-  #backlog: Promise<void> | undefined;
   readonly #freshness = new Freshness();
   /** Requests to send in the next step. */
   readonly #next = new Map<ConfirmedLevel, ReadRequest<Query, Answer>>();
@@ -202,16 +201,6 @@ export class Reads<Query, Answer> {
       read.index = 0;
       this.#release(read);
     }
-    if (!this.#queue.resume()) return;
-    this.#backlog ??= new Promise((resolve) => this.#queue.add({ step: () => resolve((this.#backlog = undefined)) }));
-  }
-
-  /**
-   * Resolves when the reads that an asynchronous `apply` has held up are done. The next batch waits for that, because
-   * slow batches would otherwise leave almost no time for reads.
-   */
-  get backlog(): Promise<void> | undefined {
-    return this.#backlog;
   }
 
   /**
