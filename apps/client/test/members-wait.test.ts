@@ -50,7 +50,7 @@ test.each([
   expect(outcome).toEqual({ exitCode: 0, output: `all members are ready; ${text}\n` });
 });
 
-test("judges by the leader's status from after those of the other members", async () => {
+test("reads the leader's status after the other members' statuses, and uses that one", async () => {
   let hasReadThird = false;
   const outcome = await wait(
     ['inside:1'],

@@ -45,7 +45,7 @@ async function start() {
   return { clock, client, logged, node, view };
 }
 
-test("a client's local reads are queued, unlike those of the node's own application", async () => {
+test("a client's local reads are queued, unlike local reads on the node itself", async () => {
   const { clock, client } = await start();
   const results = await clock.done(Promise.all(times(500, () => client.read(['page'], { level: 'local' }))));
   expect(results).toEqual(times(500, () => 1));

@@ -76,7 +76,7 @@ export function unreadyMembers(statuses: readonly PolledStatus[], earlier?: Read
   if (leader === undefined) return { unready: withoutLeader(servers), baseline: earlier };
 
   const { id: leaderId, term, commitIndex, lastIndex, membership } = leader;
-  // Until a leader commits an entry of its own term, its commit index may be lower than its predecessor's.
+  // Until a leader commits an entry in its current term, its commit index may be lower than its predecessor's.
   if (commitIndex < (leader.terms?.at(-1)?.index ?? lastIndex)) {
     const message = `node ${leaderId} leads, but has not committed an entry in term ${term} yet`;
     return {

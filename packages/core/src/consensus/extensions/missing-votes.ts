@@ -55,7 +55,8 @@ export function removalOf(
   { configuration, configurations, id, log }: RaftState,
   candidate: RequestVote,
 ): LogIndex | undefined {
-  // A node that replays the log asks the voters of an old configuration. One that has left cannot know that it was added again.
+  // A node that replays the log asks the voters of an old configuration. A voter that has since left the cluster gets no
+  // more entries, so it cannot know whether the node was added again.
   if (candidate.leaderQuery === true && !membersOf(configuration).has(id)) return undefined;
   const { index } = configurations.at(log.commitIndex);
   // The initial configuration cannot have removed a member.

@@ -172,7 +172,7 @@ export class Applier<Command, Result> {
   #step(): void {
     if (this.#isStopped || this.#isPaused) return;
     if (this.#host.hasQueuedReads?.() === true && this.#host.clock.now() < this.#readsUntil) {
-      return this.#waitFor(Promise.resolve());
+      return this.#waitFor(Promise.resolve()); // check again after the next slice of reads
     }
     try {
       const from = this.appliedIndex + 1;

@@ -128,8 +128,8 @@ export class AddressCheck {
    * one by index and term. Nodes with a different UUID are already rejected by the handshake.
    *
    * This also rejects a former founder of this cluster that stopped before the first write. The commit index is stored
-   * only along with later entries, so after a restart its UUID is uncommitted again. Its handshake is then the same as
-   * that of another cluster's founder, and a nonmember has no data that the cluster needs.
+   * only along with later entries, so after a restart its UUID is uncommitted again. The handshake then cannot tell it
+   * from another cluster's founder. Wiping it is safe, because a nonmember has no data that the cluster needs.
    */
   #foreignData(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
     const isMember = membersOf(this.#configuration).has(id);
