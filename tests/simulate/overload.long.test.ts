@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { seed } from '../support/seed.js';
+import { compare } from './overload/compare.js';
+import type { Comparison } from './overload/compare.js';
+import { drawWorkload } from './overload/workload.js';
+
+const WORKLOADS = 200;
+
+// Some callers lose by chance, and some because a refusal gives their share to a competitor. So this judges how often that happens.
+// Each limit is over three standard deviations from the average in the manual, because the search runs new seeds every night.
+test(`the overload rule rarely harms a caller of a random application, and often helps (seed ${seed})`, async () => {
+  const results: (Comparison & { json: string })[] = [];
+  for (let number = 0; number < WORKLOADS; number++) {
+    const workload = drawWorkload((seed * WORKLOADS + number) % 2 ** 32);
+    results.push({ ...(await compare(workload)), json: JSON.stringify(workload) });
+  }
+  const worse = results.filter(({ isWorse }) => isWorse);
+  const muchWorse = results.filter(({ isMuchWorse }) => isMuchWorse).length;
+  const muchBetter = results.filter(({ isMuchBetter }) => isMuchBetter).length;
+  console.log(`of ${WORKLOADS}: ${worse.length} worse, ${muchWorse} much worse, ${muchBetter} much better`);
+  for (const { withoutRule, withRule, json } of worse)
+    console.log(`${withoutRule.join()} -> ${withRule.join()}: ${json}`);
+  expect(worse.length).toBeLessThanOrEqual(18);
+  expect(muchWorse).toBeLessThanOrEqual(10);
+  expect(muchBetter).toBeGreaterThanOrEqual(12);
+});

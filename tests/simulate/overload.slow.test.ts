@@ -1,0 +1,122 @@
+import { describe, expect, test } from 'vitest';
+import { compare } from './overload/compare.js';
+import { runWorkload } from './overload/simulation.js';
+import type { CallerPlan, Workload } from './overload/workload.js';
+
+const rate = (perSecond: number): CallerPlan['arrivals'] => ({ kind: 'rate', perSecond });
+
+/** The first caller completes about as many jobs as it would without the rule. */
+const healthy: Record<string, Omit<Workload, 'replicate'>> = {
+  'a pool next to an optional call that gives up after 1 s': {
+    durationMs: 10_000,
+    callers: [
+      { via: 'node', commandMs: 20, arrivals: { kind: 'pool', workers: 60, jobs: 600 } },
+      { via: 'node', commandMs: 0.1, arrivals: rate(0.3), deadline: 'signal', deadlineMs: 1000 },
+    ],
+  },
+  'a pool whose disks stall for 3 s': {
+    durationMs: 20_000,
+    callers: [{ via: 'client', commandMs: 30, arrivals: { kind: 'pool', workers: 100, jobs: 800 } }],
+    disturbances: [{ kind: 'diskStall', atMs: 6000, forMs: 3000 }],
+  },
+  'a pool after a spike': {
+    durationMs: 25_000,
+    callers: [{ via: 'client', commandMs: 50, arrivals: { kind: 'pool', workers: 10, jobs: 600 } }],
+    disturbances: [{ kind: 'spike', atMs: 2000, forMs: 6000, caller: 0, load: 2 }],
+  },
+  'a pool that needs half its timeout, after two disturbances in a row': {
+    durationMs: 30_000,
+    callers: [{ via: 'session', commandMs: 39, arrivals: { kind: 'pool', workers: 45, pauseAfterFailureMs: 200 } }],
+    disturbances: [
+      { kind: 'slowCommand', atMs: 4000, forMs: 5000, caller: 0 },
+      { kind: 'diskStall', atMs: 9000, forMs: 7000 },
+    ],
+  },
+  'a burst of fast commands 4 s after a spike': {
+    durationMs: 12_000,
+    callers: [
+      { via: 'node', commandMs: 0.01, arrivals: { kind: 'bursts', size: 400, everyMs: 11_000 } },
+      { via: 'node', commandMs: 0.01, arrivals: rate(25) },
+    ],
+    disturbances: [{ kind: 'spike', atMs: 1000, forMs: 400, caller: 1, load: 14 }],
+  },
+  'a distant pool with a short timeout, after a spike': {
+    durationMs: 12_000,
+    callers: [
+      {
+        via: 'client',
+        roundTripMs: 200,
+        deadlineMs: 1200,
+        commandMs: 0.01,
+        arrivals: { kind: 'pool', workers: 30, pauseAfterFailureMs: 400 },
+      },
+    ],
+    disturbances: [{ kind: 'spike', atMs: 1000, forMs: 2500, caller: 0, load: 2 }],
+  },
+  "cheap calls behind another caller's queue, after a spike": {
+    durationMs: 30_000,
+    callers: [
+      { via: 'app', member: 1, commandMs: 0.1, arrivals: rate(20) },
+      { via: 'client', commandMs: 50, deadlineMs: 30_000, arrivals: { kind: 'pool', workers: 50 } },
+    ],
+    disturbances: [{ kind: 'spike', atMs: 3000, forMs: 4000, caller: 1, load: 1.2 }],
+  },
+};
+
+describe.each(['commands', 'rows'] as const)("with replicate: '%s'", (replicate) => {
+  test.each(Object.entries(healthy))('the overload rule spares %s', async (_, workload) => {
+    const { withRule, withoutRule } = await compare({ ...workload, replicate });
+    expect(withoutRule[0]).toBeGreaterThan(300);
+    expect(withRule[0]).toBeGreaterThanOrEqual(0.9 * withoutRule[0]!);
+  });
+
+  const twice = { commandMs: 100, fromMs: 25_000, deadlineMs: 5000 };
+  test.each([
+    { ...twice, via: 'node', member: 0 },
+    { ...twice, via: 'node', member: 1 },
+    { ...twice, via: 'session', member: 0 },
+    { ...twice, via: 'session', member: 1 },
+    { ...twice, via: 'app', member: 0 },
+    { ...twice, via: 'app', member: 1 },
+    { ...twice, via: 'client', member: 0 },
+    { via: 'app', member: 0, commandMs: 20, deadlineMs: 400, fromMs: 5000 },
+    { via: 'app', member: 0, commandMs: 1000, deadlineMs: 5000, fromMs: 30_000 },
+  ] as const)(
+    'twice the capacity recovers for $via on member $member, with commands of $commandMs ms and a timeout of $deadlineMs ms',
+    async ({ fromMs, ...caller }) => {
+      const durationMs = 1.4 * fromMs;
+      const callers = [{ ...caller, arrivals: rate(2000 / caller.commandMs) }];
+      const [attempts] = await runWorkload({ replicate, durationMs, callers });
+      const late = attempts!.filter(({ endedAt }) => endedAt >= fromMs && endedAt < durationMs);
+      const results = late.filter(({ error }) => error === undefined);
+      expect((results.length * caller.commandMs) / (durationMs - fromMs)).toBeGreaterThanOrEqual(0.75);
+      expect(late.filter(({ error }) => error?.maybeDone)).toEqual([]);
+    },
+  );
+});
+
+test('four times the capacity recovers for a session, although all its pending calls time out for a while', async () => {
+  const callers = [{ via: 'session', member: 1, commandMs: 100, arrivals: rate(40) }] as const;
+  const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 40_000, callers });
+  const results = attempts!.filter(({ endedAt, error }) => endedAt >= 30_000 && endedAt < 40_000 && !error);
+  expect(results.length).toBeGreaterThanOrEqual(75);
+});
+
+test('twice the capacity recovers for 30 small clients, which also try the followers', async () => {
+  const callers = Array.from({ length: 30 }, (_, at) => ({
+    via: 'client' as const,
+    commandMs: 100,
+    arrivals: rate(0.6 + at / 225),
+  }));
+  const attempts = await runWorkload({ replicate: 'commands', durationMs: 50_000, callers });
+  const results = attempts.flat().filter(({ endedAt, error }) => endedAt >= 30_000 && endedAt < 50_000 && !error);
+  expect(results.length).toBeGreaterThanOrEqual(120);
+});
+
+test('a sustained overload shortens the queue to about 30% of the timeout', async () => {
+  const callers = [{ via: 'client', commandMs: 100, arrivals: rate(20) }] as const;
+  const [attempts] = await runWorkload({ replicate: 'rows', durationMs: 40_000, callers });
+  const results = attempts!.filter(({ startedAt, error }) => startedAt >= 30_000 && error === undefined);
+  expect(results.length).toBeGreaterThan(75);
+  expect(Math.max(...results.map(({ startedAt, endedAt }) => endedAt - startedAt))).toBeLessThan(1800);
+});

@@ -1,0 +1,98 @@
+import type { CallOptions, RaftError } from '@raft/core';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import type { Endpoint } from './cluster.js';
+import type { CallerPlan } from './workload.js';
+
+/** One attempt of a job. Its times count from the start of the workload. */
+export interface Attempt {
+  readonly id: string;
+  readonly startedAt: number;
+  readonly endedAt: number;
+  readonly error: RaftError | undefined;
+}
+
+const concurrently = (count: number, run: () => Promise<unknown>): Promise<unknown> =>
+  Promise.all(Array.from({ length: count }, run));
+
+/** Runs the jobs of one part of an application, and records their attempts. */
+export class Caller {
+  readonly plan: CallerPlan;
+  readonly attempts: Attempt[] = [];
+  readonly #name: string;
+  readonly #endpoint: Endpoint;
+  readonly #rng: Rng;
+  #startedAt = 0;
+  #jobs = 0;
+
+  constructor(name: string, plan: CallerPlan, endpoint: Endpoint, rng: Rng) {
+    this.plan = plan;
+    this.#name = name;
+    this.#endpoint = endpoint;
+    this.#rng = rng;
+  }
+
+  run(from: number, until: number): Promise<unknown> {
+    const { arrivals } = this.plan;
+    const { loop } = this.#endpoint;
+    this.#startedAt = from;
+    if (arrivals.kind === 'rate') return this.every(1000 / arrivals.perSecond, from, until, () => this.job());
+    if (arrivals.kind === 'bursts')
+      return this.every(arrivals.everyMs, from, until, () => concurrently(arrivals.size, () => this.job()));
+    let { jobs } = arrivals;
+    return concurrently(arrivals.workers, async () => {
+      await loop.sleep(this.#rng.between(0, 100));
+      while (jobs === undefined ? loop.now() < until : jobs-- > 0)
+        if (!(await this.job())) await loop.sleep(arrivals.pauseAfterFailureMs ?? 0);
+    });
+  }
+
+  /** Calls `start` at times that do not depend on the results. A call waits while the caller's process is blocked. */
+  every(gapMs: number, from: number, until: number, start: () => Promise<unknown>): Promise<unknown> {
+    const all: Promise<unknown>[] = [];
+    for (let at = from; at < until; at += gapMs) {
+      const jitterMs = this.#rng.between(0, Math.min(gapMs, 200));
+      all.push(new Promise<void>((arrive) => void this.#endpoint.loop.setTimer(at + jitterMs, arrive)).then(start));
+    }
+    return Promise.all(all);
+  }
+
+  /** Returns whether the job has succeeded. */
+  async job(commandMs: number = this.#drawCommandMs()): Promise<boolean> {
+    const { loop, target } = this.#endpoint;
+    const { attempts = 1, retryAfterMs = 0 } = this.plan;
+    const job = ++this.#jobs;
+    for (let attempt = 1; ; attempt++) {
+      const id = `${this.#name}/${job}/${attempt}`;
+      const startedAt = loop.now() - this.#startedAt;
+      const error = await target.propose(['work', id, commandMs], this.#optionsOf(job)).then(
+        () => undefined,
+        (reason: RaftError) => reason,
+      );
+      this.attempts.push({ id, startedAt, endedAt: loop.now() - this.#startedAt, error });
+      if (error === undefined || attempt === attempts) return error === undefined;
+      await loop.sleep(retryAfterMs);
+    }
+  }
+
+  #drawCommandMs(): number {
+    const { commandMs, costs } = this.plan;
+    if (costs === 'uniform') return this.#rng.between(0, 2 * commandMs);
+    if (costs === 'rarelyTenfold') return (commandMs / 1.45) * (this.#rng.chance(0.05) ? 10 : 1);
+    return commandMs;
+  }
+
+  #optionsOf(job: number): CallOptions {
+    const { deadline, deadlineMs: timeoutMs = 5000 } = this.plan;
+    if (deadline === 'signal') return { timeoutMs: Math.max(5000, 2 * timeoutMs), signal: this.#timeout(timeoutMs) };
+    if (deadline === 'cancelable') return { timeoutMs, signal: new AbortController().signal };
+    return deadline === 'mixed' && job % 5 === 0 ? { timeoutMs, signal: this.#timeout(timeoutMs / 4) } : { timeoutMs };
+  }
+
+  /** Like `AbortSignal.timeout`, in virtual time. */
+  #timeout(ms: number): AbortSignal {
+    const { loop } = this.#endpoint;
+    const controller = new AbortController();
+    loop.setTimer(loop.now() + ms, () => controller.abort(new DOMException('timed out', 'TimeoutError')));
+    return controller.signal;
+  }
+}
