@@ -59,7 +59,7 @@ const healthy: Record<string, Omit<Workload, 'replicate'>> = {
       { via: 'app', member: 1, commandMs: 0.1, arrivals: rate(20) },
       { via: 'client', commandMs: 50, deadlineMs: 30_000, arrivals: { kind: 'pool', workers: 50 } },
     ],
-    disturbances: [{ kind: 'spike', atMs: 3000, forMs: 4000, caller: 1, load: 1.2 }],
+    disturbances: [{ kind: 'spike', atMs: 3000, forMs: 4000, caller: 1, load: 1.5 }],
   },
 };
 
@@ -95,10 +95,35 @@ describe.each(['commands', 'rows'] as const)("with replicate: '%s'", (replicate)
   );
 });
 
-test('four times the capacity recovers for a session, although all its pending calls time out for a while', async () => {
-  const callers = [{ via: 'session', member: 1, commandMs: 100, arrivals: rate(40) }] as const;
-  const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 40_000, callers });
-  const results = attempts!.filter(({ endedAt, error }) => endedAt >= 30_000 && endedAt < 40_000 && !error);
+test('a load slightly above the capacity causes no further timeouts once it is recognized', async () => {
+  const callers = [{ via: 'node', commandMs: 100, arrivals: rate(12) }] as const;
+  const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 120_000, callers });
+  const ends = attempts!.filter(({ startedAt }) => startedAt >= 45_000).map(({ error }) => error?.code);
+  expect(new Set(ends)).toEqual(new Set([undefined, 'RAFT_OVERLOADED']));
+});
+
+test('twice the capacity recovers for commands that take a third of the timeout', async () => {
+  const callers = [{ via: 'client', commandMs: 1600, arrivals: rate(1.25) }] as const;
+  const [attempts] = await runWorkload({ replicate: 'rows', durationMs: 100_000, callers });
+  const results = attempts!.filter(({ endedAt, error }) => endedAt >= 52_000 && endedAt < 100_000 && !error);
+  expect(results.length).toBeGreaterThanOrEqual(0.75 * 30);
+});
+
+test.each([
+  [300, 0],
+  [300, 1000],
+  [800, 0],
+])('%i workers that each retry one job after %i ms complete them all', async (jobs, retryAfterMs) => {
+  const arrivals = { kind: 'bursts', size: jobs, everyMs: 1000 } as const;
+  const callers = [{ via: 'node', commandMs: 50, arrivals, attempts: 100, retryAfterMs }] as const;
+  const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 1, callers });
+  expect(attempts!.filter(({ error }) => !error)).toHaveLength(jobs);
+});
+
+test('ten times the capacity recovers for a session, although all its pending calls time out for a while', async () => {
+  const callers = [{ via: 'session', member: 1, commandMs: 50, deadlineMs: 1000, arrivals: rate(200) }] as const;
+  const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 20_000, callers });
+  const results = attempts!.filter(({ endedAt, error }) => endedAt >= 15_000 && endedAt < 20_000 && !error);
   expect(results.length).toBeGreaterThanOrEqual(75);
 });
 
