@@ -1,4 +1,4 @@
-import { isCollection, isError } from './realms.js';
+import { isCollection, isError, isInstance } from './realms.js';
 
 const MAX_PREVIEW_CHARS = 500;
 
@@ -20,6 +20,10 @@ export function failureKey(value: unknown): string {
   const codes = attempt(() => `${String(error.code)} ${String(error.cause?.code)}`);
   return `${codes} ${describeThrown(value)}`;
 }
+
+/** Engines give this error no code. Bun ends the message with a period. */
+export const isStackOverflow = (error: unknown): boolean =>
+  isInstance(error, RangeError) && /^Maximum call stack size exceeded\.?$/.test(error.message);
 
 function attempt<T>(read: () => T): T | undefined {
   try {
@@ -49,6 +53,8 @@ function preview(value: unknown): string {
     if (typeof part === 'bigint' || typeof part === 'symbol') return part.toString();
     if (typeof part !== 'object' || part === null) return part;
     if (seen.has(part)) return '[repeated]';
+    // Each object has added a character, so the rest is cut off anyway. Visiting it could overflow the stack on some members.
+    if (seen.size > MAX_PREVIEW_CHARS) return null;
     seen.add(part);
     return isCollection(part) ? [...part] : part;
   });
