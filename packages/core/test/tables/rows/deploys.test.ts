@@ -194,6 +194,22 @@ describe('a custom codec', () => {
     expect(await t.propose('2', (db) => db.a.get('x') ?? null)).toBe(null);
   });
 
+  test.each<[string, (text: string) => unknown]>([
+    ['a date', (text) => new Date(text.slice(-10))],
+    ['another string', (text) => text.replaceAll('-', '')],
+  ])('that turns a key into %s rejects the command', async (_, revive) => {
+    const reviver = (_key: string, value: unknown) =>
+      typeof value === 'string' && /\d{4}-\d\d-\d\d$/.test(value) ? revive(value) : value;
+    const decode = (bytes: Uint8Array) => JSON.parse(new TextDecoder().decode(bytes), reviver);
+    const t = await startRows(rows({ codec: { ...json, decode } }));
+    await expect(t.propose('2', (db) => void db.a.set('ada:2030-01-02', { n: 1 }))).rejects.toThrow(
+      'the codec changes the key of a["ada:2030-01-02"]',
+    );
+    await t.propose('2', add);
+    expect(await t.readAll((db) => keysOf(db.a.list({ limit: 9 })))).toEqual([['n'], ['n'], ['n']]);
+    await t.expectHealthy();
+  });
+
   test.each([
     ['long', 'x'.repeat(300), 'x'.repeat(200)],
     ['not ASCII', 'é', 'cannot be logged'],
