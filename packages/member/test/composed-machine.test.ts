@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { defineStateMachine } from '@raft/core';
 import { versionPair } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
@@ -89,4 +90,19 @@ it('stores the rejection of an unversioned definition without its code, as earli
   const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
   const stored = results.map((result) => Buffer.from(machine.resultCodec.encode(result)).toString('latin1'));
   expect(stored).toEqual(['\x00\x01\x0a\x1d\x0a\x15RAFT_COMMAND_REJECTED\x12\x02no\x28\x01']);
+});
+
+it("copies the application's snapshot chunks and commands, whose buffer it may reuse", async () => {
+  const app = handWritten();
+  const buffer = Uint8Array.of(0);
+  const machine = await start({ ...app, codec: { encode: (n) => buffer.fill(n as number), decode: ([n]) => n } });
+  const commands = [1, 2].map((n) => machine.codec.encode(new AppCall(n)));
+  expect(commands.map((bytes) => (machine.codec.decode(bytes) as AppCall).value)).toEqual([1, 2]);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of machine.snapshot()) {
+    await add(machine);
+    chunks.push(new Uint8Array(chunk));
+  }
+  await machine.restore(Readable.from(chunks));
+  expect(count(machine)).toBe(10);
 });
