@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
+import { defineObjects, defineStateMachine, defineTables, InvalidArgumentError, table } from '../../src/index.js';
 import { instrumentsOf } from '../../src/observe/instruments.js';
+import { script, scripted } from '../tables/support.js';
+import type { Db, Row } from '../tables/support.js';
 import { startTickets } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
@@ -33,6 +35,7 @@ const bugs: Record<string, (input: string) => unknown> = {
   json: (input) => JSON.parse(input),
   bigint: (input) => BigInt(input),
   recursion: recurse,
+  result: (input) => ({ [input]: Number.NaN }),
   functionName: (input) => ({ [input]: () => creditsOf(undefined) })[input]!(),
   methodName: (input) => Object.fromEntries([[input, () => creditsOf(undefined)]])[input]!(),
   shortened: (input) => editError(input, (error) => (error.message = error.message.split('\n')[0]!)),
@@ -47,6 +50,7 @@ const rejections: Record<string, (input: string) => unknown> = {
   named: (input) => raise(Object.assign(new TypeError(input), { name: input })),
   subclass: (input) => raise(new (class extends TypeError {})(input)),
   object: (input) => raise({ name: 'TypeError', message: input, stack: input }),
+  library: (input) => raise(new InvalidArgumentError(input)),
   string: raise,
   proxy: () => raise(new Proxy({}, { getPrototypeOf: () => raise(new Error('trap')) })),
 };
@@ -146,4 +150,52 @@ describe.each([
     await t.clock.advance(5000);
     expect([countOf('1'), reports().length]).toEqual(runners === 1 ? [0, 0] : [20, 1]);
   });
+});
+
+describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
+  const release = scripted({ replicate, tables: { a: table(), b: table<Row>().index('byFee', ({ fee }) => [fee]) } });
+
+  test.each<[string, string, (db: Db) => unknown]>([
+    ['NaN', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, { [SECRET]: Number.NaN })],
+    ['a Date', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, { at: new Date(0) })],
+    ['a string as a row', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, SECRET)],
+    ['an undefined key', 'a key of a that is not a string', (db) => db.a.get(undefined as never)],
+  ])('%s is reported at the call of db', async (_, problem, code) => {
+    await start(release);
+    await expect(t.propose('1', ...script(code))).rejects.toMatchObject({ code: 'RAFT_COMMAND_REJECTED' });
+    const message = expect.stringContaining(`the command run threw an InvalidArgumentError for ${problem}`);
+    expect([countOf('1'), reports()]).toMatchObject([1, [{ message, fields: { errorClass: 'InvalidArgumentError' } }]]);
+    expect((reports()[0]!.fields!['frames'] as string[])[0]).toContain('bugs.test.ts');
+    expect(JSON.stringify(records)).not.toContain(SECRET);
+  });
+
+  test('a change in place, an index value and the key of a query are reported, but not an invalid cursor', async () => {
+    await start(release);
+    const calls = [
+      () => t.propose('1', ...script((db) => void (db.a.set(SECRET, { n: 1 }).n += Number.NaN))),
+      () => t.propose('1', ...script((db) => db.b.set(SECRET, {}))),
+      () => t.read('1', ...script((db) => db.a.get(1 as never))),
+      () => t.propose('1', ...script((db) => db.a.list({ limit: 1, after: SECRET }))),
+    ];
+    for (const call of calls) await expect(call()).rejects.toThrow(/cannot|invalid/);
+    expect([countOf('1'), reports().length]).toEqual([3, 3]);
+    expect(JSON.stringify(records)).not.toContain(SECRET);
+  });
+});
+
+// The gate does not run Bun, so these stacks imitate those of Bun 1.3.
+test.each<[string, ErrorConstructor, string, string[], boolean]>([
+  ['a stack overflow', RangeError, 'Maximum call stack size exceeded.', [], true],
+  ['JSON.parse', SyntaxError, 'JSON Parse error', ['<parse> (:0)', 'parse (unknown)'], true],
+  ['toISOString', RangeError, 'Invalid Date', ['toISOString (unknown)'], true],
+  ['a built-in function in JavaScript', RangeError, 'Array index out of range', ['with (native:1:11)'], true],
+  ['a bug below sort', TypeError, 'undefined is not an object', ['sort (unknown)'], true],
+  ['a deliberate SyntaxError', SyntaxError, 'invalid', ['<parse> (:0)'], false],
+])('on Bun, %s is classified as on Node.js', async (_, type, message, top, isBug) => {
+  const frames = [...top, '<anonymous> (/app.js:3:56)', 'loadAndEvaluateModule (native:2)'];
+  const stack = [`${type.name}: ${message}`, ...frames.map((frame) => `    at ${frame}`)].join('\n');
+  await start(scripted({ replicate: 'rows', tables: { a: table() } }));
+  const fail = () => raise(Object.assign(new type(message), { stack }));
+  await expect(t.propose('1', ...script(fail))).rejects.toThrow(message);
+  expect(reports().map(({ fields }) => fields!['frames'])).toEqual(isBug ? [['/app.js:3:56']] : []);
 });
