@@ -1,5 +1,5 @@
 import { defineObjects, defineStateMachine, defineTables, table } from '@raft/core';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { isLong } from '../../../../tests/support/tier.js';
 import { simulate, stateMachineSuite, testStateMachine } from '../../src/index.js';
 import { testSuite } from '../../src/vitest.js';
@@ -102,6 +102,35 @@ test('detects a versioned definition that reads Date instead of this.now', async
   });
   const { failure } = await simulate({ seed: 1, nodes: 3, stateMachine: { ...calls, create } });
   expect(failure?.message).toContain('has a different result');
+});
+
+describe('a query that throws', () => {
+  const run = (fail: () => unknown, queries: readonly (readonly string[])[] = [['show', 'nobody']]) => {
+    const create = defineTables({
+      version: 1,
+      replicate: 'rows',
+      tables: { accounts: table<Account>() },
+      commands: { book: (db, name: string, balance: number) => void db.accounts.set(name, { balance }) },
+      queries: { show: (db, name: string) => db.accounts.get(name) ?? fail() },
+    });
+    return simulate({ seed: 1, nodes: 3, stateMachine: { ...calls, queries: [...calls.queries, ...queries], create } });
+  };
+
+  test('passes if every replica throws the same error', async () => {
+    const { failure } = await run(() => {
+      throw new Error('not found');
+    });
+    expect(failure).toBeUndefined();
+  });
+
+  test('fails if the errors differ, or if the query is unknown', async () => {
+    let count = 0;
+    const changing = await run(() => {
+      throw new Error(`not found ${count++}`);
+    });
+    expect(changing.failure?.message).toContain('not found');
+    expect((await run(() => null, [['typo']])).failure).toBeDefined();
+  });
 });
 
 test('rejects on-disk state for a versioned definition', async () => {

@@ -1,4 +1,5 @@
-import { CommandVersionError } from '@raft/core';
+import { CommandVersionError, RaftError } from '@raft/core';
+import type { ReadLevel } from '@raft/core';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import { checkLogOrder } from '../../../checker/log-order.js';
 import { checkSequential } from '../../../checker/sequential.js';
@@ -168,6 +169,15 @@ class OwnMachineClient extends SimulatedClient {
     return outcome;
   }
 
+  override async read(member: NodeMember, query: unknown, level?: ReadLevel): Promise<Outcome<unknown>> {
+    try {
+      return await super.read(member, query, level);
+    } catch (error) {
+      // The node's own errors are outcomes. Any other is checked against the replay, which must throw it too.
+      return { end: 'done', value: thrown(error) };
+    }
+  }
+
   async lastRead(
     member: NodeMember,
     client = this.name,
@@ -199,15 +209,18 @@ class OwnMachineClient extends SimulatedClient {
   }
 }
 
+/** What a query throws, as for a missing row, counts as its result. */
+const thrown = (error: unknown): unknown => ({ thrown: error });
+
 async function answers(machine: Machine, queries: readonly unknown[]): Promise<string[]> {
   const all: string[] = [];
   for (const query of queries) {
     try {
       all.push(describe(await machine.query(query)));
     } catch (error) {
-      // The query belongs to a version that is not active yet.
-      if (!(error instanceof CommandVersionError)) throw error;
-      all.push(describe(error));
+      // The library refuses a query that is unknown or changes the state. But it may also belong to a version that is not active yet.
+      if (error instanceof RaftError && !(error instanceof CommandVersionError)) throw error;
+      all.push(describe(thrown(error)));
     }
   }
   return all;
