@@ -40,7 +40,8 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   const small = Array.from({ length: isLong ? 100_000 : 2500 }, (_, n) => lineOf(`user-${100_000 + n}`));
   // Together, these rows exceed the size limit of a command.
   const large = Array.from({ length: 50 }, (_, n) => lineOf(`wide-${100 + n}`, '界'.repeat(30_000)));
-  const lines = [lineOf('ada'), ...small, ...large];
+  // The export writes such a number, so the import must accept it.
+  const lines = [lineOf('ada'), ...small, ...large, '{"key":"z","row":{"mass":6.02e+23}}\n'];
   const { cwd, start, type } = createApplication({
     ...Object.fromEntries(blocksOf(recipes).map(({ file, text }) => [file, withPorts(text)])),
     'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
@@ -55,6 +56,9 @@ test('the recipes import, correct, export and subscribe to rows on three servers
     [`${first}\r\n{"key":\n${first}`, 'line 3: SyntaxError'],
     [Buffer.from(first + accented, 'latin1'), 'line 2: Error: not UTF-8'],
     [Buffer.from(first, 'utf16le'), 'line 1: Error: not UTF-8'],
+    [`${first}{"key":"x","row":{"id":1234567890123456789}}`, 'line 2: Error: id would become 1234567890123456800'],
+    [`${first}{"key":7,"row":{}}`, 'line 2: Error: key must be a string'],
+    [`${first}{"key":"x"}`, 'line 2: Error: row must be an object'],
   ] as const) {
     writeFileSync(join(cwd, 'users.jsonl'), content);
     expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining(problem) });
@@ -105,4 +109,18 @@ test('a backup that is restored into staging keeps its outbox, and sends nothing
   for (const { cwd } of [staging, optedIn]) symlinkSync(backup, join(cwd, 'monday.backup'));
   expect(await staging.type(restore!.text)).toBe('outbox: ada\n');
   expect(await optedIn.type(restore!.text.replace('=false', '=true'))).toBe('sent to ada\n');
+});
+
+test('an address that the provider rejects does not block the outbox', async () => {
+  const application = blockOf('docs/library/time-and-alarms.md', 'reminders.ts');
+  const { type } = createApplication({
+    'reminders.ts': `globalThis.sendEmail = async (to) => {
+      console.log(to);
+      if (to === 'nobody') throw new Error('550 invalid recipient');
+      if (to === 'bob') process.exit(0);
+    };
+    ${application}
+    for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, at]);`,
+  });
+  expect(await type('SEND_EMAIL=true npx tsx reminders.ts')).toBe('nobody\nada\nbob\n');
 });
