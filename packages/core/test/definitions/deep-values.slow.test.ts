@@ -94,9 +94,10 @@ interface Counter {
   n: number;
   kept?: unknown;
 }
-type Db = { rows: { get(key: string): Counter | undefined; set(key: string, row: Counter): Counter } };
+type Reader = { rows: { get(key: string): Counter | undefined } };
+type Db = Reader & { rows: { set(key: string, row: Counter): Counter } };
 
-const functionsOf = <State>(counterOf: (state: State) => Counter, read = counterOf) => ({
+const functionsOf = <State, View>(counterOf: (state: State) => Counter, read: (view: View) => Counter) => ({
   commands: {
     // The key is for `defineObjects`, which passes no key on. The call is short, as it is if the value comes from a row.
     result: (state: State, ...args: unknown[]) => (counterOf(state).n++, nested(args.at(-1) as number)),
@@ -107,15 +108,21 @@ const functionsOf = <State>(counterOf: (state: State) => Counter, read = counter
       throw Object.assign(new Error('invalid', { cause: details }), { details });
     },
   },
-  queries: { counter: (state: State) => [read(state).n, levelsOf(read(state).kept)] },
+  queries: { counter: (state: View) => [read(state).n, levelsOf(read(state).kept)] },
 });
-const plain = { initial: { n: 0 }, ...functionsOf((state: Counter) => state) };
+const plain = {
+  initial: { n: 0 },
+  ...functionsOf(
+    (state: Counter) => state,
+    (state: Counter) => state,
+  ),
+};
 const tables = {
   version: 1,
   tables: { rows: table<Counter>() },
   ...functionsOf(
     (db: Db) => db.rows.get('key') ?? db.rows.set('key', { n: 0 }),
-    (db) => db.rows.get('key')!,
+    (db: Reader) => db.rows.get('key')!,
   ),
 };
 
