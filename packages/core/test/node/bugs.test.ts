@@ -183,7 +183,7 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
   });
 });
 
-// The gate does not run Bun, so these stacks imitate those of Bun 1.3.
+// The gate does not run Bun, so this test imitates the stacks of Bun 1.3.
 test.each<[string, ErrorConstructor, string, string[], boolean]>([
   ['a stack overflow', RangeError, 'Maximum call stack size exceeded.', [], true],
   ['JSON.parse', SyntaxError, 'JSON Parse error', ['<parse> (:0)', 'parse (unknown)'], true],
