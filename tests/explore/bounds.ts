@@ -28,6 +28,8 @@ export const boundNames = [
   'disconnects',
   // A node reports a slow run of a command, which makes it tolerate a silent leader.
   'slowRuns',
+  // The same, but the tolerance outlasts the time that the cluster has to recover.
+  'longRuns',
   // Single messages that are lost. In addition, any set of nodes may be unreachable during any event.
   'losses',
   // A message or a disk operation is overtaken by any number of later steps. Infinity allows every order.

@@ -153,6 +153,12 @@ const slowRun: Event = {
   run: ({ now, raft }) => raft.ranSlowly(CLOCK_STEP_MS / 4, now),
 };
 
+const longRun: Event = {
+  label: 'has run a command for a minute',
+  bound: 'longRuns',
+  run: ({ now, raft }) => raft.ranSlowly(60_000, now),
+};
+
 /** The events that the search may start on any one server, except for reads. */
 export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
   const membership = changes.map((change): Event => ({
@@ -182,6 +188,7 @@ export function eventsOf({ bounds, changes = [], voters }: Scenario): Event[] {
     fullDisk,
     disconnect,
     slowRun,
+    longRun,
   ];
   return all.filter(({ bound = 'fullDisks' }) => bounds[bound] !== undefined);
 }

@@ -91,7 +91,10 @@ export class Properties {
       raft.lastIndex,
       server.isSnapshotCorrupt && server.state.startIndex,
     ];
-    const standing = idOf([server.disk.storeId, raft.configurationIndex, raft.termAt(raft.lastIndex), ends].join());
+    // Whether a voter waits for a slow leader depends on what it knows about that leader.
+    const waits = server.setup.scenario.bounds.longRuns && [term, raft.leaderId, server.state.slowRun?.isLeaderGone];
+    const lastTerm = raft.termAt(raft.lastIndex);
+    const standing = idOf([server.disk.storeId, raft.configurationIndex, lastTerm, ends, waits].join());
     const leads = raft.role === 'leader';
     const view = {
       id: server.disk.storeId,

@@ -218,6 +218,18 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     deep: { slowRuns: 2, disconnects: 1 },
     bug: 'the tolerance for a slow leader replaces a promise',
   },
+  'stepped-down': {
+    voters,
+    bounds: { longRuns: 3, quorumTimeouts: 1, timeouts: 1 },
+    deep: { timeouts: 2, crashes: 1 },
+    bug: 'a leader that has stepped down waits for itself',
+  },
+  'lease-stepped-down': {
+    voters,
+    bounds: { clockSteps: 2, longRuns: 1, quorumTimeouts: 1, disconnects: 1, heartbeats: 1, timeouts: 1 },
+    deep: { longRuns: 2, disconnects: 2 },
+    bug: 'the end of the tolerance releases a voter from its promise',
+  },
   'lease-transfer': {
     voters,
     bounds: { clockSteps: 2, transfers: 1, heartbeats: 1, delays: 1 },

@@ -6,6 +6,7 @@ import { admitPropose, receivePropose } from './extensions/forwarding.js';
 import { detectCluster, receiveWhileFounding } from './extensions/founding.js';
 import { detectShortTimeout } from './extensions/mixed-heartbeats.js';
 import { memberReturned } from './extensions/quiescence.js';
+import { detectFormerLeader } from './extensions/slow-runs.js';
 import { recordVerification } from './extensions/unverified-stores.js';
 import { isEarlyPoll, isLateProbeResponse, receiveEarlyPoll, wakeForMessage } from './extensions/wake-up.js';
 import { receiveReadIndex, receiveReadIndexResponse } from './read-index.js';
@@ -78,6 +79,7 @@ function screenMessage(state: RaftState, message: Message): 'done' | 'continue' 
     state.absentFounders.delete(message.from);
   }
   if (message.type === 'requestVote') detectShortTimeout(state, message);
+  if (message.type === 'requestVote') detectFormerLeader(state, message);
   if (message.type === 'requestVote' || message.type === 'requestVoteResponse') recordInitialVersions(state, message);
   return state.founding !== undefined && receiveWhileFounding(state, state.founding, message) ? 'done' : 'continue';
 }

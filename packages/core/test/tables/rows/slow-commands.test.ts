@@ -87,6 +87,21 @@ describe('a command that outlasts the election timeout', () => {
     expect(await t.propose(id, t.slow)).toBe(1);
   });
 
+  test.each([true, false])('does not delay the election after a leader steps down (preVote: %s)', async (preVote) => {
+    const t = await startRows(rows(), undefined, { preVote });
+    const session = await t.run(t.node('1').openSession());
+    for (const id of ['1', '2', '3']) {
+      await t.lead(id);
+      const report = script(() => t.block(15_000));
+      await t.run(session.propose(report, { timeoutMs: 120_000 }));
+    }
+    const old = t.leader();
+    const unblock = t.network.block(({ to }) => to === old);
+    await t.clock.until(() => t.node(old).status().role !== 'leader', 'the leader steps down', 2000);
+    unblock();
+    expect(await t.run(session.propose(script(add), { timeoutMs: 4000 }))).toBe(1);
+  });
+
   test.each([
     ['a crash', 0, 1500],
     ['a partition', 0, 8000],
