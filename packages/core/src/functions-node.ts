@@ -1,5 +1,13 @@
 import type { ArgumentsOf, FunctionCall, FunctionResult } from './definitions/types.js';
-import type { CallOptions, ProposeOptions, RaftNode, ReadOptions, Session, SubscribeOptions } from './node/api.js';
+import type {
+  CallOptions,
+  OpenSessionOptions,
+  ProposeOptions,
+  RaftNode,
+  ReadOptions,
+  Session,
+  SubscribeOptions,
+} from './node/api.js';
 
 /** A node whose commands and queries are function calls. Each call resolves with its function's return value. */
 export interface FunctionsNode<Commands, Queries> extends Omit<
@@ -68,7 +76,7 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
    * Opens a session, whose `propose` retries after an unknown outcome and applies each command at most once. Close it
    * after use. Throws like {@link RaftNode.propose}.
    */
-  openSession(options?: CallOptions): Promise<FunctionsSession<Commands>>;
+  openSession(options?: OpenSessionOptions): Promise<FunctionsSession<Commands>>;
 }
 
 export interface FunctionsSession<Commands> extends Omit<Session<FunctionCall<Commands>, unknown>, 'propose'> {
