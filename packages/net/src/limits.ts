@@ -30,7 +30,8 @@ export interface ConnectionLimits {
   readonly handshakeTimeoutMs?: number;
   /**
    * A peer connection is closed, and every group is notified, if nothing is received on it for this long. Idle
-   * connections are pinged, with one ping for all groups. Default 3000.
+   * connections are pinged, with one ping for all groups. This also limits how long members wait for a leader that
+   * is running a slow command. Default 3000.
    */
   readonly peerTimeoutMs?: number;
   /**

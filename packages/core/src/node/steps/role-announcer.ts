@@ -5,6 +5,9 @@ import type { EventEmitter } from '../event-emitter.js';
 import type { ResolvedOptions } from '../options/resolve-options.js';
 import { roleOf } from '../status.js';
 
+/** With the default `peerTimeoutMs`, the network transports can report a peer as lost after little more than this. */
+const PEER_SILENCE_MS = 2000;
+
 interface AnnouncerHost {
   readonly options: ResolvedOptions;
   readonly events: EventEmitter;
@@ -51,16 +54,18 @@ export class RoleAnnouncer {
     this.#block = undefined;
   }
 
-  changed(reason: string): void {
+  /** `hasSlowEntry` tells that this node has just run a slow command as the leader (`CommandRunner`). */
+  changed(reason: string, hasSlowEntry: boolean = false): void {
     const { options, status } = this.#host;
     const { role, term, leaderId, membership } = status();
     // Log at debug level after prolonged failed elections, to avoid flooding the log.
     const level = this.#raft.isLongUnelected ? 'debug' : 'info';
     options.logger(level, `${role} in term ${term}: ${reason}`, { event: 'role', leaderId, voters: membership.voters });
     if (this.#block !== undefined && role !== 'leader') {
+      const remedy = hasSlowEntry ? remedyForSlowRun(this.#block) : undefined;
       // After a short block, the node learns of its successor from a later message.
       if (this.#steppedAt - this.#block.to <= options.raft.electionTimeoutMs.max)
-        warnOfBlock(options.clock, options.logger, this.#block, 'leadership');
+        warnOfBlock(options.clock, options.logger, this.#block, 'leadership', remedy);
       this.#block = undefined;
     }
     this.#announce(reason);
@@ -80,4 +85,11 @@ export class RoleAnnouncer {
     if (leaderId === undefined) this.#leaderLost();
     this.#host.events.emit('role', { role, term, leaderId, reason });
   }
+}
+
+/** The members learn to tolerate a slow command, but only until their transports report the silent leader as lost. */
+function remedyForSlowRun({ from, to }: LoopBlock): string | undefined {
+  if (to - from < PEER_SILENCE_MS) return undefined;
+  const neededMs = 1000 * Math.ceil((2 * (to - from)) / 1000);
+  return `set the transport's peerTimeoutMs to at least ${neededMs} on all members, which limits how long they wait for a slow leader`;
 }
