@@ -10,7 +10,7 @@ describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {
   it('kv and cluster.app keep writing, once and in order, after their sessions have expired', async () => {
     await using cluster = await start({ stateMachine });
     const { a, c } = cluster;
-    const app = a.app as unknown as Client<['add'], number, unknown, unknown>;
+    const { app } = a as unknown as { app: Client<['add'], number, unknown, unknown> };
     await Promise.all([a.kv.set('key', 'before'), app.propose(['add'])]);
     const { sessionId } = a.kv;
 
