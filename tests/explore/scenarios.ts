@@ -221,7 +221,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'stepped-down': {
     voters,
     bounds: { longRuns: 3, quorumTimeouts: 1, timeouts: 1 },
-    deep: { timeouts: 2, crashes: 1 },
+    // With further faults, two members can miss a leader altogether. They wait for it by design (`mayHaveLeader`).
+    deep: { timeouts: 2 },
     bug: 'a leader that has stepped down waits for itself',
   },
   'lease-stepped-down': {
