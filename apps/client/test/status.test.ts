@@ -272,6 +272,18 @@ describe('the version of the state machine', () => {
     expect(statusJson(responses)).toMatchObject({ tables: [{ name: 'orders', rows: 2 }] });
   });
 
+  test('marks the rows that a rollback has left behind', () => {
+    const tables = [
+      { name: 'coupons', rows: 1, isUnknown: true },
+      { name: 'orders', rows: 2 },
+    ];
+    const responses = responsesOf({}).map((response) =>
+      'status' in response ? { ...response, status: { ...response.status, tables } } : response,
+    );
+    expect(statusTable(responses)).toMatch(/\nrows: coupons=1 \(not in the definition\) orders=2$/);
+    expect(statusJson(responses)).toMatchObject({ tables });
+  });
+
   test('shows on one line why the rehearsal failed', () => {
     expect(footerOf({ error: 'no\nseats' }, {}, {})).toMatch(/version 2 FAILED its rehearsal: no.+seats$/);
   });

@@ -105,6 +105,7 @@ it("reports a server's row counts only if it has tables", async () => {
   const tables = [
     { name: 'orders', rows: 3 },
     { name: 'users', rows: 0 },
+    { name: 'coupons', rows: 1, isUnknown: true },
   ];
   const status = { ...nodes[0]!.status(), tables };
   vi.spyOn(nodes[0]!, 'status').mockReturnValue(status);

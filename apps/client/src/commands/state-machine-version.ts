@@ -22,5 +22,8 @@ export function describeMemberVersion({ stateMachineVersion }: KvStatus): string
 }
 
 export function describeTables(tables: NonNullable<KvStatus['tables']>): string {
-  return `rows: ${tables.map(({ name, rows }) => `${oneLine(name)}=${rows}`).join(' ')}`;
+  const counts = tables.map(
+    ({ name, rows, isUnknown }) => `${oneLine(name)}=${rows}${isUnknown ? ' (not in the definition)' : ''}`,
+  );
+  return `rows: ${counts.join(' ')}`;
 }
