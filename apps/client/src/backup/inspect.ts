@@ -10,7 +10,7 @@ export async function inspectBackup(file: string, options: Pick<CommonOptions, '
   for await (const chunk of chunksOf(file, file === '-' ? 'stdin' : file, {})) check.add(chunk);
   const info = check.describe();
   const { index, bytes, time = null, clusterId = null, clusterUuid = null, groupId = null, nodeId = null } = info;
-  const { commands = null, stale = false } = info;
+  const { commands = null, tables, stale = false } = info;
   const rows = Object.entries({
     time,
     cluster: clusterId && `${clusterId} (${clusterUuid})`,
@@ -18,9 +18,10 @@ export async function inspectBackup(file: string, options: Pick<CommonOptions, '
     node: nodeId,
     index,
     commands: commands && (commands.join(', ') || '-'),
+    ...(tables && { tables: tables.join(', ') || '-' }),
     stale: stale ? 'yes: it may lack acknowledged writes' : 'no',
     bytes,
   }).map(([name, value]) => `${name.padEnd(10)}${escapeControls(String(value ?? 'not recorded'))}\n`);
-  const json = { file, time, clusterId, clusterUuid, groupId, nodeId, index, commands, stale, bytes };
+  const json = { file, time, clusterId, clusterUuid, groupId, nodeId, index, commands, tables, stale, bytes };
   return result(options, `${rows.join('')}the backup is intact\n`, json);
 }
