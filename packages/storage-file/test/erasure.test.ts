@@ -91,6 +91,34 @@ test('segments shrink while they end early, and have the full size again under l
   await storage.close();
 });
 
+test.each([
+  ['one large write', [2400], [1024, 5120]],
+  ['a burst of small writes', Array.from({ length: 12 }, () => 100), [1024, 2048]],
+])('after a segment has ended early, %s waits only for a small segment', async (_, sizes, expected) => {
+  const { create, idle, segments } = setUp({ segmentBytes: 16 * 1024 * KiB });
+  const storage = create();
+  await storage.open(identity);
+  await storage.append({ entries: [entry(1, 1)] });
+  await storage.compact(1);
+  await idle();
+  await Promise.all(sizes.map((size, at) => storage.append({ entries: [entry(at + 2, 1, size * KiB)] })));
+  expect(segments().map((bytes) => bytes / KiB)).toEqual(expected);
+  await storage.close();
+  const reopened = create();
+  await reopened.open(identity);
+  expect(await reopened.entries(2, sizes.length + 2, Infinity)).toHaveLength(sizes.length);
+  await reopened.close();
+});
+
+test('segments reach their full size although appends never pause', async () => {
+  const { create, segments } = setUp({ segmentBytes: 8192 * KiB });
+  const storage = create();
+  await storage.open(identity);
+  await Promise.all(Array.from({ length: 40 }, (_, at) => storage.append({ entries: [entry(at + 1, 1, 200 * KiB)] })));
+  expect(segments().map((bytes) => bytes / KiB)).toEqual([1024, 2048, 4096, 8192]);
+  await storage.close();
+});
+
 test('a nearly full disk keeps the unused part of a large segment, although a small one would fit', async () => {
   const world = setUp({ segmentBytes: 8192 * KiB });
   let free = 1e9;
