@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { againstWithoutControlFlag, checkoutsOf } from './harness/compare.mjs';
-import { count, someOf } from './harness/flags.mjs';
+import { count, someOf, toggle } from './harness/flags.mjs';
 import { freeAddresses, importFrom, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf } from './harness/report.mjs';
 
@@ -8,7 +8,7 @@ import { failuresOf } from './harness/report.mjs';
 
 export const description = `Measures a large state in joinCluster, with three processes, directories and default election timeouts.
 defineStateMachine keeps all records in one object, defineObjects has an object for each, and defineTables has a row for each,
-with two indexes.
+with two indexes and replicate: 'rows'.
 
 Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check. A fourth process
 then joins, is killed, and restarts. Each of its starts lasts until it has completed a write. The longest block of an event
@@ -21,6 +21,7 @@ export const flags = {
   against: againstWithoutControlFlag,
   machines: someOf(['defineStateMachine', 'defineObjects', 'defineTables'], 'state machines'),
   records: count(300_000, 'records of about 80 bytes'),
+  commands: toggle("tables log commands, instead of using replicate: 'rows'"),
   rate: count(60, 'commands per second in total'),
 };
 
@@ -53,7 +54,7 @@ export async function run(values, directory) {
  * @param {{ checkout: string, machine: string }} subject
  * @param {string} directory
  */
-async function measureCluster({ records, rate }, subject, directory) {
+async function measureCluster({ commands, records, rate }, subject, directory) {
   const addresses = await freeAddresses(4);
   const discover = addresses.slice(0, 3);
   /** @type {(at: number) => ReturnType<typeof startWorker<Commands>>} */
@@ -61,6 +62,7 @@ async function measureCluster({ records, rate }, subject, directory) {
     startWorker('large-state-member', {
       ...subject,
       records,
+      logsCommands: commands,
       discover,
       listen: addresses[at],
       directory: join(directory, String(at)),

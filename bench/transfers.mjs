@@ -1,25 +1,29 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { againstWithoutControlFlag, checkoutsOf, pairedRatios, rotated } from './harness/compare.mjs';
-import { count, counts, positive, toggle } from './harness/flags.mjs';
+import { count, counts, positive, someOf, toggle } from './harness/flags.mjs';
 import { requirePostgres, startPostgres } from './harness/postgres.mjs';
-import { freeAddresses, kill, root, startWorker } from './harness/processes.mjs';
+import { freeAddresses, importFrom, kill, startWorker } from './harness/processes.mjs';
 import { failuresOf, median, medianAndRange } from './harness/report.mjs';
 import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
+import { defineBank } from './workers/bank.mjs';
 
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 /** @typedef {import('./workers/transfers-load.mjs').Commands} Commands */
 
 export const description = `Measures durable transfers between random accounts, from one client process. Each build runs defineTables on three
-processes with file storage and default options, and is called through connect(). The system "rows" is this build with
-replicate: 'rows', and the other builds log commands. PostgreSQL is a primary that waits for one
+processes with file storage and default options, and is called through connect(). A system with "rows" in its name uses
+replicate: 'rows', and the others log commands. PostgreSQL is a primary that waits for one
 of two standbys. It gets one call of a stored function per transfer, on up to 50 connections.
+
+The ratio compares each system with this build: another build in the same mode, and anything else with the first system.
 
 The systems take turns in each round. Fails if a transfer fails, or if the total balance changes.`;
 
 export const flags = {
   against: againstWithoutControlFlag,
   postgres: toggle("compare with the PostgreSQL of Debian's packages"),
+  replicate: someOf(['commands', 'rows'], 'modes of the tables'),
   accounts: count(100_000, 'the number of accounts'),
   work: positive(0, 'extra CPU time of each transfer in defineTables, in milliseconds'),
   callers: counts([1, 50, 1000], 'concurrent callers'),
@@ -34,24 +38,30 @@ export async function run(values, directory) {
   const { work } = values;
   /** @type {Awaited<ReturnType<typeof startLoad>>[]} */
   const systems = [];
-  for (const [name, checkout] of checkoutsOf(values.against, directory, { control: false }))
-    systems.push(await startLoad(name, await startCluster(checkout, directory, { work }), values));
-  systems.push(await startLoad('rows', await startCluster(root, directory, { work, replicate: 'rows' }), values));
+  for (const [name, checkout] of checkoutsOf(values.against, directory, { control: false })) {
+    if (values.replicate.includes('commands'))
+      systems.push(await startLoad(name, await startCluster(checkout, directory, { work }), values));
+    if (!values.replicate.includes('rows') || (name !== 'this' && !(await supportsRows(checkout)))) continue;
+    const cluster = await startCluster(checkout, directory, { work, replicate: 'rows' });
+    systems.push(await startLoad(name === 'this' ? 'rows' : `${name}, rows`, cluster, values));
+  }
   if (values.postgres) systems.push(await startLoad('PostgreSQL', await startPostgres(directory), values));
   console.error('warming up');
   await Promise.all(systems.map(({ call }) => warmUp(values, (load) => call('run', load))));
 
-  /** @type {({ system: string, callers: number, cpuMicros: number | undefined } & import('./harness/cluster.mjs').LoadResult)[]} */
+  /** @type {({ system: string, callers: number, cpuMicros: number | undefined, elections: number | undefined } & import('./harness/cluster.mjs').LoadResult)[]} */
   const results = [];
   const { seconds } = values;
   for (const callers of values.callers) {
     for (let round = 0; round < values.rounds; round++) {
-      for (const { name, call, cpuMicros } of rotated(systems, round)) {
+      for (const { name, call, cpuMicros, term } of rotated(systems, round)) {
+        const termBefore = await term?.();
         const [usedBefore, transfersBefore] = [await cpuMicros?.(), await call('transfers')];
         const result = await call('run', { callers, seconds, warmUp: seconds / 5 });
         const transfers = (await call('transfers')) - transfersBefore;
         const used = cpuMicros && usedBefore && ((await cpuMicros()) - usedBefore) / transfers;
-        results.push({ system: name, callers, cpuMicros: used, ...result });
+        const elections = term && termBefore && (await term()) - termBefore;
+        results.push({ system: name, callers, cpuMicros: used, elections, ...result });
       }
     }
   }
@@ -62,27 +72,42 @@ export async function run(values, directory) {
   }
 
   const table = values.callers.flatMap((callers) => {
-    /** @type {(name: string, figure: 'perSecond' | 'p50Ms' | 'p99Ms' | 'cpuMicros') => number[]} */
+    /** @type {(name: string, figure: 'perSecond' | 'p50Ms' | 'p99Ms' | 'cpuMicros' | 'elections') => number[]} */
     const samples = (name, figure) =>
       results.filter((each) => each.system === name && each.callers === callers).flatMap((each) => each[figure] ?? []);
+    /** @param {string} name */
+    const baseOf = (name) => (name.endsWith(', rows') ? 'rows' : systems[0].name);
     return systems.map(({ name }) => ({
       callers,
       system: name,
       'transfers/s': medianAndRange(samples(name, 'perSecond')),
-      'this / system': medianAndRange(pairedRatios(samples('this', 'perSecond'), samples(name, 'perSecond'))),
+      'this / system': medianAndRange(pairedRatios(samples(baseOf(name), 'perSecond'), samples(name, 'perSecond'))),
       'p50, ms': median(samples(name, 'p50Ms')),
       'p99, ms': median(samples(name, 'p99Ms')),
       'CPU of all members, µs': name === 'PostgreSQL' ? undefined : median(samples(name, 'cpuMicros')),
+      elections: name === 'PostgreSQL' ? undefined : samples(name, 'elections').reduce((a, b) => a + b),
     }));
   });
   return { results, tables: [table], failures };
+}
+
+/** @param {string} checkout */
+async function supportsRows(checkout) {
+  const core = await importFrom('@raft/core', checkout);
+  try {
+    defineBank(core, { replicate: 'rows' });
+    return true;
+  } catch (error) {
+    console.error(`measuring ${checkout} without rows: ${String(error)}`);
+    return false;
+  }
 }
 
 /**
  * @param {string} checkout
  * @param {string} parent
  * @param {import('./workers/bank.mjs').BankOptions} bank
- * @returns {Promise<{ target: object, cpuMicros?: () => Promise<number>, stop(): Promise<void> }>}
+ * @returns {Promise<{ target: object, cpuMicros?: () => Promise<number>, term?: () => Promise<number>, stop(): Promise<void> }>}
  */
 async function startCluster(checkout, parent, bank) {
   const peers = Object.fromEntries((await freeAddresses(3)).map((address, at) => [at + 1, address]));
@@ -94,7 +119,8 @@ async function startCluster(checkout, parent, bank) {
   );
   const cpuMicros = async () =>
     (await Promise.all(members.map(({ call }) => call('cpuMicros')))).reduce((a, b) => a + b);
-  return { target: { checkout, peers }, cpuMicros, stop: () => kill(members.map(({ child }) => child)) };
+  const term = async () => Math.max(...(await Promise.all(members.map(({ call }) => call('term')))));
+  return { target: { checkout, peers }, cpuMicros, term, stop: () => kill(members.map(({ child }) => child)) };
 }
 
 /**
@@ -103,8 +129,8 @@ async function startCluster(checkout, parent, bank) {
  * @param {Awaited<ReturnType<typeof startCluster>>} servers
  * @param {Values} values
  */
-async function startLoad(name, { target, cpuMicros, stop }, { accounts }) {
+async function startLoad(name, { target, cpuMicros, term, stop }, { accounts }) {
   /** @type {import('../scripts/child.mjs').Child<Commands>} */
   const { call, child } = await startWorker('transfers-load', { ...target, accounts });
-  return { name, call, cpuMicros, stop: () => kill([child]).then(stop) };
+  return { name, call, cpuMicros, term, stop: () => kill([child]).then(stop) };
 }

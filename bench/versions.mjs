@@ -20,8 +20,9 @@ export const description = `Measures versions, time and alarms, with three proce
   deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state (split). A leader
               transfers leadership before it stops, which does not count as an election. A start lasts until the
               member has caught up, and is compared with a restart of the old release.
-  add-field   a rolling deploy whose migrate adds a field to a table with two indexes. Half of the steady writes change
-              an indexed field. The others check with an index that a name is unique, and fail if the result is wrong.
+  add-field   a rolling deploy whose migrate adds a field to a table with two indexes and replicate: 'rows'. Half of the
+              steady writes change an indexed field. The others check with an index that a name is unique, and fail
+              if the result is wrong.
   alarms      an idle cluster with a pending alarm per object, next to one with plain objects, both without automatic
               checks. Then all alarms are due in the same millisecond, under steady writes.
 

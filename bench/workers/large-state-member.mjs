@@ -5,8 +5,8 @@ import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { defineUsers, userOf } from './users.mjs';
 
-/** @type {{ checkout: string, machine: keyof typeof workloads, records: number, discover: string[], listen: string, directory: string }} */
-const { checkout, machine, records, ...options } = JSON.parse(process.argv[2]);
+/** @type {{ checkout: string, machine: keyof typeof workloads, records: number, logsCommands: boolean, discover: string[], listen: string, directory: string }} */
+const { checkout, machine, records, logsCommands, ...options } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
 const core = await importFrom('@raft/core', checkout);
 /** @type {typeof import('@raft/embedded')} */
@@ -54,7 +54,7 @@ const workloads = {
     return { node, ready, add, write };
   },
   async defineTables() {
-    const stateMachine = defineUsers(core);
+    const stateMachine = defineUsers(core, logsCommands);
     const { app, node, ready } = await joinCluster({ ...options, stateMachine, logger() {} });
     /** @type {AddRecords} */
     const add = (from, to) => app.propose(['add', from, to], patient);

@@ -3,8 +3,8 @@ import { serve } from '../../scripts/child.mjs';
 import { importFrom } from '../harness/processes.mjs';
 import { defineUsers } from './users.mjs';
 
-/** @type {{ checkout: string, records: number, directory: string }} */
-const { checkout, records, directory } = JSON.parse(process.argv[2]);
+/** @type {{ checkout: string, records: number, logsCommands: boolean, directory: string }} */
+const { checkout, records, logsCommands, directory } = JSON.parse(process.argv[2]);
 /** @type {typeof import('@raft/core')} */
 const core = await importFrom('@raft/core', checkout);
 /** @type {typeof import('@raft/storage-file')} */
@@ -18,7 +18,7 @@ const BATCH = 500;
 const node = await core.startNode({
   id: '1',
   bootstrap: { 1: 'alone' },
-  stateMachine: defineUsers(core),
+  stateMachine: defineUsers(core, logsCommands),
   storage: fileStorage({ directory }),
   transport: memoryNetwork().transport,
   // The benchmark decides how long the log gets.
@@ -48,7 +48,12 @@ const commands = {
   stop: () => node.stop(),
   async report() {
     const { appliedIndex, snapshotIndex } = node.status();
-    return { 'replayed entries': appliedIndex - snapshotIndex, 'peak RSS, MiB': process.resourceUsage().maxRSS / 1024 };
+    const { user, system } = process.cpuUsage();
+    return {
+      'CPU time of the restart, s': (user + system) / 1e6,
+      'replayed entries': appliedIndex - snapshotIndex,
+      'peak RSS, MiB': process.resourceUsage().maxRSS / 1024,
+    };
   },
 };
 

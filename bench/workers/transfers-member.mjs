@@ -11,7 +11,7 @@ const { nodeService } = await importFrom('@raft/service', checkout);
 const { fileStorage } = await importFrom('@raft/storage-file', checkout);
 const { tcpTransport } = await importFrom('@raft/transport-tcp', checkout);
 
-await core.startNode({
+const node = await core.startNode({
   id,
   bootstrap: peers,
   transport: tcpTransport,
@@ -21,6 +21,9 @@ await core.startNode({
 });
 
 /** @typedef {typeof commands} Commands */
-const commands = { cpuMicros: () => process.cpuUsage().user + process.cpuUsage().system };
+const commands = {
+  cpuMicros: () => process.cpuUsage().user + process.cpuUsage().system,
+  term: () => node.status().term,
+};
 
 serve(commands);

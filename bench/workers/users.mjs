@@ -3,12 +3,17 @@
 /** @param {number} id */
 export const userOf = (id) => ({ id, name: `name ${id}`, tags: ['a', 'b'], balance: 3 * id });
 
-/** @param {typeof import('@raft/core')} core The build that is being measured. */
-export function defineUsers({ defineTables, table }) {
+/**
+ * @param {typeof import('@raft/core')} core The build that is being measured.
+ * @param {boolean} logsCommands
+ */
+export function defineUsers({ defineTables, table }, logsCommands) {
   /** @type {import('@raft/core').Table<ReturnType<typeof userOf>>} */
   const users = table();
   return defineTables({
     version: 1,
+    // Earlier releases reject the field.
+    ...(!logsCommands && { replicate: /** @type {const} */ ('rows') }),
     tables: { users: users.index('byName', ({ name }) => [name]).index('byBalance', ({ balance }) => [balance]) },
     commands: {
       add(db, /** @type {number} */ from, /** @type {number} */ to) {

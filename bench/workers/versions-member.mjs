@@ -96,7 +96,13 @@ const userCommands = (defaults) => ({
   },
 });
 
-const users = defineTables({ version: 1, tables: userTables(), commands: userCommands({}), queries: {} });
+const users = defineTables({
+  version: 1,
+  replicate: 'rows',
+  tables: userTables(),
+  commands: userCommands({}),
+  queries: {},
+});
 const plainObjects = defineObjects(plain);
 
 const machines = {
@@ -115,6 +121,7 @@ const machines = {
     defineTables({
       version: 2,
       previous: users,
+      replicate: 'rows',
       tables: userTables(),
       migrate: { users: (user) => ({ ...user, plan: 'free' }) },
       commands: userCommands({ plan: 'free' }),
