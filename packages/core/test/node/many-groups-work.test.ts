@@ -54,6 +54,6 @@ test.each(['one logger', 'a logger each'])(
     const OTHERS = 300;
     for (let n = 0; n < OTHERS; n++) await start();
     await new Promise(setImmediate);
-    expect(await iteratedBy(async () => (await start()).stop())).toBeLessThan(OTHERS);
+    expect(await iteratedBy(async () => (await start()).stop())).toBeLessThan(OTHERS / 2);
   },
 );

@@ -1,6 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { table } from '../../../src/index.js';
-import { amendBackup, BackupCheck } from '../../../src/internal.js';
+import type { StateMachine } from '../../../src/index.js';
+import { amendBackup, BackupCheck, traitsOf } from '../../../src/internal.js';
 import type { Db, Row } from '../support.js';
 import { add, count, rows, startRows } from './support.js';
 
@@ -52,6 +53,17 @@ describe('a backup', () => {
     const message = await restore(t, chunks, ['outbox', 'renamed']);
     expect(message).toContain('rows of the table a, which this release lacks, and none of the table renamed');
     expect(message).not.toContain('amend');
+  });
+
+  test('without a list of tables is refused until it is amended', async () => {
+    const { t } = await backUp({ isRolledBack: false });
+    const machine = before() as StateMachine;
+    await t.restart('1', () => machine);
+    vi.spyOn(traitsOf(machine).rowLog!, 'activeTables').mockReturnValueOnce(undefined as never);
+    const chunks = await t.run(chunksOf(t.node('1').backup()));
+    expect(await restore(t, chunks, ['a', 'outbox'])).toContain('raft-client backup amend');
+    const amended = await chunksOf(amendBackup(opener(chunks), ['a', 'outbox']));
+    expect(await restore(await startRows(before, ['1']), amended, ['a', 'outbox'])).toBe(1);
   });
 
   test('cannot be amended if it lists its tables', async () => {
