@@ -77,7 +77,8 @@ test('a backup that does not list its tables is restored once it is amended, but
   await expect(restore(current, amended, ['renamed', 'outbox'])).rejects.toThrow('rows of the table orders');
 
   // A copy must not give corrupt data a valid checksum.
-  writeFileSync(file, original.with(-20, original.at(-20)! ^ 1));
+  const at = original.length - 20;
+  writeFileSync(file, original.with(at, original[at]! ^ 1));
   expect((await amend('--tables', 'orders,outbox')).stderr).toContain('corrupt');
 });
 
