@@ -1,3 +1,5 @@
+import { deserialize, serialize } from 'node:v8';
+import { deflateSync, inflateSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
@@ -5,6 +7,7 @@ import { isLong } from '../../../../tests/support/tier.js';
 import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '../../src/index.js';
 import type { Codec, StateMachine } from '../../src/index.js';
 import { copyJson, decodeJson, encodeJson } from '../../src/serializer/json.js';
+import { JsonWriter } from '../../src/serializer/json-writer.js';
 import { Marker } from '../../src/serializer/marks.js';
 import { ValueParts } from '../../src/serializer/value-parts.js';
 import { describeThrown } from '../../src/util/thrown.js';
@@ -16,6 +19,8 @@ import { scripted } from './support.js';
 // No stack of the main thread allows these depths, whatever the optimizer has done.
 const RESULT_LEVELS = 20_000;
 const VALUE_LEVELS = 40_000;
+
+const LOGGED_LEVELS = 1300;
 
 function nested(levels: number, wrap = (inner: unknown): unknown => [inner]): unknown {
   let value: unknown = 1;
@@ -79,6 +84,13 @@ describe('the built-in codecs', () => {
     expect(decodeJson(encodeJson(last, 'it', 'state'))).toHaveLength(1);
   });
 
+  test('leave a deep row entry to the encoder that does not recurse', () => {
+    const writer = new JsonWriter(16 * 1024);
+    writer.reset();
+    writer.value(nested(LOGGED_LEVELS));
+    expect(writer.finish()).toBeUndefined();
+  });
+
   test('copy a deep part of the state for a query', () => {
     const { command, query } = scripted(structuredCodec());
     command((state) => void (state['it'] = nested(5000, (inner) => new Set([inner]))));
@@ -126,13 +138,18 @@ const tables = {
   ),
 };
 
-describe.each<[string, () => object, boolean]>([
-  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' }), true],
-  ['rows with structuredCodec', defineTables({ ...tables, replicate: 'rows', codec: structuredCodec() }), true],
+describe.each<[string, () => object, boolean, number?]>([
+  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' }), true, LOGGED_LEVELS],
+  [
+    'rows with structuredCodec',
+    defineTables({ ...tables, replicate: 'rows', codec: structuredCodec() }),
+    true,
+    LOGGED_LEVELS,
+  ],
   ['tables that log commands', defineTables(tables), true],
   ['objects', defineObjects(plain), false],
   ['one state', defineStateMachine(plain), false],
-])('with %s', (_, release, isAtomic) => {
+])('with %s', (_, release, isAtomic, limit = RESULT_LEVELS) => {
   test('every member and every replay accepts the deepest result, and rejects a deeper one', async () => {
     const t = await startRows(release);
     const node = t.node(t.followers()[0]);
@@ -140,11 +157,11 @@ describe.each<[string, () => object, boolean]>([
     const call = (sequence: number, levels: number) =>
       t.run(node.propose(['result', 'key', levels], { session: { id, sequence, firstUnacknowledged: 1 } }));
     // This one is short enough for the leader's fast path.
-    expect(levelsOf(await call(1, 8000))).toBe(8000);
-    expect(levelsOf(await call(2, RESULT_LEVELS))).toBe(RESULT_LEVELS);
-    await expect(call(3, RESULT_LEVELS + 1)).rejects.toThrow('more than 20000 levels');
+    expect(levelsOf(await call(1, Math.min(limit, 8000)))).toBe(Math.min(limit, 8000));
+    expect(levelsOf(await call(2, limit))).toBe(limit);
+    await expect(call(3, limit + 1)).rejects.toThrow(`more than ${limit} levels`);
     await t.restart(t.leader(), release, { isCrash: true });
-    expect(levelsOf(await call(2, RESULT_LEVELS))).toBe(RESULT_LEVELS);
+    expect(levelsOf(await call(2, limit))).toBe(limit);
     for (const member of ['1', '2', '3'])
       expect(await t.run(t.node(member).read(['counter', 'key']))).toEqual([isAtomic ? 2 : 3, 0]);
     await t.expectHealthy();
@@ -157,7 +174,7 @@ describe.each<[string, () => object, boolean]>([
     expect(await propose('argument', nested(7000))).toBe(7000);
     await expect(propose('argument', nested(VALUE_LEVELS))).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
     const failure = await propose('fail', 7000).catch((error: unknown) => error);
-    expect([failure.message, levelsOf(failure.cause.details)]).toEqual(['invalid', 7000]);
+    expect([failure.message, levelsOf(failure.cause.details)]).toEqual(['invalid', limit < 7000 ? 0 : 7000]);
     if (isAtomic) await expect(propose('keep', 7000)).rejects.toThrow('more than 100 levels');
     else await propose('keep', 7000);
     await t.run(t.node('1').snapshot());
@@ -196,4 +213,47 @@ test.each([
   expect(levelsOf(await call())).toBe(100_000);
   await expect(call()).rejects.toMatchObject({ code: 'RAFT_RESULT_FORGOTTEN' });
   expect([t.errors(), t.logged('no_result_codec')]).toEqual([[], []]);
+});
+
+describe("with replicate: 'rows' and a custom codec", () => {
+  test('no entry is deeper than the limit, even if the codec of the leader could decode it', async () => {
+    const seen: Uint8Array[] = [];
+    const codec: Codec<unknown> = {
+      encode(value) {
+        const bytes = deflateSync(json.encode(value));
+        if (Array.isArray(value) && value[0] === '$rows') seen.push(bytes);
+        return bytes;
+      },
+      decode: (bytes) => json.decode(inflateSync(bytes)),
+    };
+    const t = await startRows(defineTables({ ...tables, replicate: 'rows', codec }));
+    const propose = (name: string, last: unknown) => t.run(t.node(t.followers()[0]).propose([name, last]));
+    const failure = (levels: number) =>
+      propose('fail', levels).catch(({ cause }) => [cause.message, levelsOf(cause.details)]);
+    expect(levelsOf(await propose('result', LOGGED_LEVELS))).toBe(LOGGED_LEVELS);
+    expect(await failure(LOGGED_LEVELS)).toEqual(['invalid', LOGGED_LEVELS]);
+    seen.length = 0;
+    await expect(propose('result', LOGGED_LEVELS + 1)).rejects.toThrow('more than 1300 levels');
+    expect(await failure(LOGGED_LEVELS + 1)).toEqual(['invalid', 0]);
+    expect(await propose('argument', nested(LOGGED_LEVELS + 1))).toBe(LOGGED_LEVELS + 1);
+    expect(seen.length).toBeGreaterThanOrEqual(3);
+    expect(seen.filter((bytes) => inflateSync(bytes).includes('['.repeat(100)))).toEqual([]);
+    await t.expectHealthy();
+  });
+
+  test('a result may have cycles and shared objects', async () => {
+    const commands = {
+      cycle() {
+        const list: unknown[] = [];
+        return (list.push(list), list);
+      },
+      // As a tree, this would have 2 ** 200 objects.
+      shared: () => nested(200, (inner) => [inner, inner]),
+    };
+    const codec = { encode: serialize, decode: deserialize };
+    const t = await startRows(defineTables({ ...tables, commands, replicate: 'rows', codec }));
+    const node = t.node(t.followers()[0]);
+    const cycle = await t.run(node.propose(['cycle']));
+    expect([cycle[0] === cycle, levelsOf(await t.run(node.propose(['shared'])))]).toEqual([true, 200]);
+  });
 });

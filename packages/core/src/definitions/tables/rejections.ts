@@ -3,6 +3,7 @@ import { isObject } from '../../serializer/objects.js';
 import { keepCode, keptCodeOf } from '../../util/kept-code.js';
 import type { KeptCode } from '../../util/kept-code.js';
 import type { Format } from '../format.js';
+import { isTooDeepToLog } from './entry-depth.js';
 
 // A caller can be on any member, and only the leader has seen the thrown value. So every member, including the leader, rebuilds
 // the error from the log. An application's class cannot be rebuilt. If the leader's callers got it anyway, a test of `instanceof`
@@ -11,7 +12,7 @@ import type { Format } from '../format.js';
 export interface LoggedRejection {
   readonly error: string;
   readonly code?: KeptCode;
-  /** The `name` of the thrown value and its other properties, as far as the codec can hold them. */
+  /** The `name` of the thrown value and its other properties, as far as the codec and an entry can hold them. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
@@ -33,7 +34,9 @@ export function toLogged({ cause, message }: CommandRejectedError, format: Forma
     attempt(() => {
       const value: unknown = notFields.has(key) ? undefined : Reflect.get(cause, key);
       if (value === undefined || (key === 'name' && (typeof value !== 'string' || value === 'Error'))) return;
-      fields[key] = format.copy(value, key);
+      const copy = format.copy(value, key);
+      if (isTooDeepToLog(copy)) return;
+      fields[key] = copy;
       logged.fields = fields;
     });
   }
