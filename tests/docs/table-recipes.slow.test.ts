@@ -40,8 +40,13 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   const small = Array.from({ length: isLong ? 100_000 : 2500 }, (_, n) => lineOf(`user-${100_000 + n}`));
   // Together, these rows exceed the size limit of a command.
   const large = Array.from({ length: 50 }, (_, n) => lineOf(`wide-${100 + n}`, '界'.repeat(30_000)));
-  // The export writes such a number, so the import must accept it.
-  const lines = [lineOf('ada'), ...small, ...large, '{"key":"z","row":{"mass":6.02e+23}}\n'];
+  // The export writes such numbers, so the import must accept them.
+  const lines = [
+    lineOf('ada'),
+    ...small,
+    ...large,
+    '{"key":"z","row":{"mass":6.02e+23,"big":1234567890123456800,"note":"\\"9007199254740993"}}\n',
+  ];
   const { cwd, start, type } = createApplication({
     ...Object.fromEntries(blocksOf(recipes).map(({ file, text }) => [file, withPorts(text)])),
     'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
@@ -56,7 +61,14 @@ test('the recipes import, correct, export and subscribe to rows on three servers
     [`${first}\r\n{"key":\n${first}`, 'line 3: SyntaxError'],
     [Buffer.from(first + accented, 'latin1'), 'line 2: Error: not UTF-8'],
     [Buffer.from(first, 'utf16le'), 'line 1: Error: not UTF-8'],
-    [`${first}{"key":"x","row":{"id":1234567890123456789}}`, 'line 2: Error: id would become 1234567890123456800'],
+    [
+      `${first}{"key":"x","row":{"id":1234567890123456789}}`,
+      'line 2: Error: 1234567890123456789 would become 1234567890123456800',
+    ],
+    [
+      `${first}{"key":"x\\\\","row":{"id":-9007199254740993,"parent":-9007199254740992}}`,
+      'line 2: Error: 9007199254740993 would become',
+    ],
     [`${first}{"key":7,"row":{}}`, 'line 2: Error: key must be a string'],
     [`${first}{"key":"x"}`, 'line 2: Error: row must be an object'],
   ] as const) {
