@@ -169,6 +169,17 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
     expect(JSON.stringify(records)).not.toContain(SECRET);
   });
 
+  test.each<[string, (db: Db) => unknown]>([
+    ['a change in place', (db) => void (db.a.set('key', { n: 1 }).n += Number.NaN)],
+    ['an index value that is removed in place', (db) => void delete db.b.set('key', { fee: 1 }).fee],
+    ['a Date as the result', () => new Date(0)],
+    ['a promise as the result', () => Promise.resolve()],
+  ])('%s is reported without the locations of the library', async (_, code) => {
+    await start(release);
+    await expect(t.propose('1', ...script(code))).rejects.toMatchObject({ code: 'RAFT_COMMAND_REJECTED' });
+    expect(reports()).toMatchObject([{ message: expect.stringContaining('suggests a bug; '), fields: { frames: [] } }]);
+  });
+
   test('a change in place, an index value and the key of a query are reported, but not an invalid cursor', async () => {
     await start(release);
     const calls = [

@@ -1,4 +1,4 @@
-import { defineObjects, defineStateMachine, defineTables, table } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, InvalidArgumentError, table } from '@raft/core';
 import { describe, expect, test } from 'vitest';
 import { isLong } from '../../../../tests/support/tier.js';
 import { simulate, stateMachineSuite, testStateMachine } from '../../src/index.js';
@@ -105,22 +105,31 @@ test('detects a versioned definition that reads Date instead of this.now', async
 });
 
 describe('a query that throws', () => {
-  const run = (fail: () => unknown, queries: readonly (readonly string[])[] = [['show', 'nobody']]) => {
+  const run = (fail: (db: unknown) => unknown, queries: readonly (readonly string[])[] = [['show', 'nobody']]) => {
     const create = defineTables({
       version: 1,
       replicate: 'rows',
       tables: { accounts: table<Account>() },
       commands: { book: (db, name: string, balance: number) => void db.accounts.set(name, { balance }) },
-      queries: { show: (db, name: string) => db.accounts.get(name) ?? fail() },
+      queries: { show: (db, name: string) => db.accounts.get(name) ?? fail(db) },
     });
     return simulate({ seed: 1, nodes: 3, stateMachine: { ...calls, queries: [...calls.queries, ...queries], create } });
   };
 
-  test('passes if every replica throws the same error', async () => {
+  test.each([Error, InvalidArgumentError])('passes if every replica throws the same $name', async (type) => {
     const { failure } = await run(() => {
-      throw new Error('not found');
+      throw new type('not found');
     });
     expect(failure).toBeUndefined();
+  });
+
+  test.each<[string, (db: never) => unknown]>([
+    ["reading 'balance'", (db: { missing: Account }) => db.missing.balance],
+    ['JSON', () => JSON.parse('{')],
+    ['the result of show', () => new Date(0)],
+    ['must not change', (db: { accounts: Map<string, Account> }) => db.accounts.set('a', { balance: 0 })],
+  ])('fails for a bug: %s', async (message, fail) => {
+    expect((await run(fail as () => unknown)).failure?.message).toContain(message);
   });
 
   test('fails if the errors differ, or if the query is unknown', async () => {
@@ -129,7 +138,7 @@ describe('a query that throws', () => {
       throw new Error(`not found ${count++}`);
     });
     expect(changing.failure?.message).toContain('not found');
-    expect((await run(() => null, [['typo']])).failure).toBeDefined();
+    expect((await run(() => null, [['typo']])).failure?.message).toContain('unknown function typo');
   });
 });
 

@@ -1,5 +1,6 @@
-import { CommandVersionError, RaftError } from '@raft/core';
+import { InvalidArgumentError } from '@raft/core';
 import type { ReadLevel } from '@raft/core';
+import { isQueryMistake } from '@raft/core/internal';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import { checkLogOrder } from '../../../checker/log-order.js';
 import { checkSequential } from '../../../checker/sequential.js';
@@ -171,9 +172,12 @@ class OwnMachineClient extends SimulatedClient {
 
   override async read(member: NodeMember, query: unknown, level?: ReadLevel): Promise<Outcome<unknown>> {
     try {
-      return await super.read(member, query, level);
+      const outcome = await super.read(member, query, level);
+      // The options of the read are valid, so this error is the query's. Any other `RaftError` may be the node's.
+      if (outcome.end === 'no' && outcome.error instanceof InvalidArgumentError) throw outcome.error;
+      return outcome;
     } catch (error) {
-      // The node's own errors are outcomes. Any other is checked against the replay, which must throw it too.
+      // The replay must throw this error too.
       return { end: 'done', value: thrown(error) };
     }
   }
@@ -209,8 +213,11 @@ class OwnMachineClient extends SimulatedClient {
   }
 }
 
-/** What a query throws, as for a missing row, counts as its result. */
-const thrown = (error: unknown): unknown => ({ thrown: error });
+/** An error that a query throws on purpose, as for a missing row, counts as its result. Any other fails the simulation. */
+function thrown(error: unknown): unknown {
+  if (isQueryMistake(error)) throw error;
+  return { thrown: error };
+}
 
 async function answers(machine: Machine, queries: readonly unknown[]): Promise<string[]> {
   const all: string[] = [];
@@ -218,8 +225,6 @@ async function answers(machine: Machine, queries: readonly unknown[]): Promise<s
     try {
       all.push(describe(await machine.query(query)));
     } catch (error) {
-      // The library refuses a query that is unknown or changes the state. But it may also belong to a version that is not active yet.
-      if (error instanceof RaftError && !(error instanceof CommandVersionError)) throw error;
       all.push(describe(thrown(error)));
     }
   }
