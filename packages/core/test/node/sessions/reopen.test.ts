@@ -132,6 +132,33 @@ describe.each(['rows', 'commands'])("a session that reopens, with replicate: '%s
   });
 });
 
+test.each([
+  ['rows', true],
+  ['rows', false],
+  ['commands', true],
+  ['commands', false],
+])(
+  "a retry reports the rejection of a command whose response was lost (replicate: '%s', reopen: %s)",
+  async (replicate, reopen) => {
+    const t = await startRows(rows({ replicate }));
+    const session = await t.run(t.node(t.followers()[0]).openSession({ reopen }));
+    const loseResponse = t.network.block(({ type }) => type === 'proposeResponse');
+    const refuse = script(() => {
+      throw Object.assign(new Error('no funds'), { code: 'NO_FUNDS' });
+    });
+    const call = watch(session.propose(refuse, { timeoutMs: 60_000 }));
+    await t.clock.advance(50);
+    loseResponse();
+    expect(call.end).toBe('hanging');
+    await t.clock.until(() => call.end !== 'hanging', 'the call ends', 60_000);
+    expect(call.error).toMatchObject({
+      code: 'RAFT_COMMAND_REJECTED',
+      message: 'no funds',
+      cause: { code: 'NO_FUNDS' },
+    });
+  },
+);
+
 test('reopen must be a boolean', async () => {
   const t = await startRows(rows(), ['1']);
   await expect(t.node('1').openSession({ reopen: 'yes' as never })).rejects.toThrow(
