@@ -52,7 +52,7 @@ describe('over TCP, members that remember a slow command', () => {
     writeFileSync(path, '');
     expect(await outcome).toMatchObject({ code: 'RAFT_PROPOSAL_DROPPED' });
     expect(await leader.call('warnings')).toContainEqual(
-      expect.stringMatching(/lost leadership; .* peerTimeoutMs to at least \d+000 on all/),
+      expect.stringMatching(/lost leadership; .*if the transport has a peerTimeoutMs below \d+000, raise it/),
     );
   });
 });

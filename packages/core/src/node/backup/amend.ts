@@ -18,7 +18,9 @@ export async function* amendBackup(
   const header = check.finish();
   const { index: _index, bytes: _bytes, ...known } = check.describe();
   if (known.clusterId === undefined)
-    throw new InvalidArgumentError("cannot amend the backup: it is older than replicate: 'rows', so it needs no list");
+    throw new InvalidArgumentError(
+      "cannot amend the backup: it was taken by a release without replicate: 'rows', so it needs no list",
+    );
   if (known.tables !== undefined)
     throw new InvalidArgumentError(`cannot amend the backup: it already lists its tables (${known.tables.join(', ')})`);
   const origin = encodeOrigin({ ...(known as BackupOrigin), tables });

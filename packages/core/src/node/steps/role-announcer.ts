@@ -91,5 +91,5 @@ export class RoleAnnouncer {
 function remedyForSlowRun({ from, to }: LoopBlock): string | undefined {
   if (to - from < PEER_SILENCE_MS) return undefined;
   const neededMs = 1000 * Math.ceil((2 * (to - from)) / 1000);
-  return `set the transport's peerTimeoutMs to at least ${neededMs} on all members, which limits how long they wait for a slow leader`;
+  return `if the transport has a peerTimeoutMs below ${neededMs}, raise it to that on all members, because it limits how long they wait for a slow leader`;
 }
