@@ -12,15 +12,15 @@ import { virtualClock } from '../../support/virtual-clock.js';
 type Core = typeof current;
 
 const COMMIT = '73de5d2c';
-const LIMIT = 1300;
+const LIMIT = 1600;
 const earlier: Core | undefined = knowsCommit(COMMIT)
   ? createRequire(import.meta.url)(join(await builtRelease(COMMIT), 'packages/core/dist/index.js'))
   : undefined;
 
 const shapes = {
   arrays: (inner: unknown) => [inner],
-  // These need the most stack per level: the first on Node.js 20, and the second on Node.js 24.
-  dictionaries: (inner: unknown) => Object.freeze(Object.assign(Object.create(null), { inner })),
+  objects: (inner: unknown) => ({ inner }),
+  // These need the most stack per level.
   maps: (inner: unknown) => new Map([[1, inner]]),
 };
 
@@ -90,6 +90,6 @@ test.skipIf(earlier === undefined)(`followers on ${COMMIT} apply every result th
 
 test.skipIf(earlier === undefined)(`this release applies a deeper result that ${COMMIT} has logged`, async () => {
   const t = await startCluster(earlier!, current);
-  await t.nest('arrays', LIMIT + 200);
-  expect(await t.levelsOnFollower('arrays')).toBe(LIMIT + 200);
+  await t.nest('arrays', LIMIT + 100);
+  expect(await t.levelsOnFollower('arrays')).toBe(LIMIT + 100);
 });

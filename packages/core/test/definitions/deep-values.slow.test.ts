@@ -20,7 +20,7 @@ import { scripted } from './support.js';
 const RESULT_LEVELS = 20_000;
 const VALUE_LEVELS = 40_000;
 
-const LOGGED_LEVELS = 1300;
+const LOGGED_LEVELS = 1600;
 
 function nested(levels: number, wrap = (inner: unknown): unknown => [inner]): unknown {
   let value: unknown = 1;
@@ -233,7 +233,7 @@ describe("with replicate: 'rows' and a custom codec", () => {
     expect(levelsOf(await propose('result', LOGGED_LEVELS))).toBe(LOGGED_LEVELS);
     expect(await failure(LOGGED_LEVELS)).toEqual(['invalid', LOGGED_LEVELS]);
     seen.length = 0;
-    await expect(propose('result', LOGGED_LEVELS + 1)).rejects.toThrow('more than 1300 levels');
+    await expect(propose('result', LOGGED_LEVELS + 1)).rejects.toThrow('more than 1600 levels');
     expect(await failure(LOGGED_LEVELS + 1)).toEqual(['invalid', 0]);
     expect(await propose('argument', nested(LOGGED_LEVELS + 1))).toBe(LOGGED_LEVELS + 1);
     expect(seen.length).toBeGreaterThanOrEqual(3);

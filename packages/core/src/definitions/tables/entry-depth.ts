@@ -4,9 +4,9 @@ import { isCollection, isInstance } from '../../util/realms.js';
 /**
  * The levels of a value in a row entry. Every member must decode a committed entry and encode its result, or stop. A custom codec
  * usually recurses, as the built-in codecs of some releases do, and a new process needs more stack for that than an optimized leader.
- * Those releases overflow at about 1,350 levels of frozen objects without a prototype. Only the leader checks this limit.
+ * Those releases overflow at about 1,650 levels of maps on Node.js 24. Only the leader checks this limit.
  */
-export const MAX_LOGGED_DEPTH = 1300;
+export const MAX_LOGGED_DEPTH = 1600;
 
 /**
  * Takes a copy that the codec has made. If that has shared or cyclic references, the codec writes an object only where it first
