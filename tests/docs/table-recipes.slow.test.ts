@@ -69,6 +69,7 @@ test('the recipes import, correct, export and subscribe to rows on three servers
       `${first}{"key":"x\\\\","row":{"id":-9007199254740993,"parent":-9007199254740992}}`,
       'line 2: Error: 9007199254740993 would become',
     ],
+    [`${first}{"key":"x","row":{"id":1234567890123456789.00}}`, 'line 2: Error: 1234567890123456789.00 would become'],
     [`${first}{"key":7,"row":{}}`, 'line 2: Error: key must be a string'],
     [`${first}{"key":"x"}`, 'line 2: Error: row must be an object'],
   ] as const) {

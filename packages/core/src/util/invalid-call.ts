@@ -6,7 +6,10 @@ import { InvalidArgumentError } from '../errors.js';
 const INVALID = Symbol.for('raft.invalidCall');
 
 /** The error for a call that is malformed or unknown, or for a query that changes the state. */
-export const invalidCall = (message: string): InvalidArgumentError =>
-  Object.defineProperty(new InvalidArgumentError(message), INVALID, { value: true });
+export const invalidCall = (message: string): InvalidArgumentError => asInvalidCall(new InvalidArgumentError(message));
+
+/** Marks the error of a check that other code shares. */
+export const asInvalidCall = <Thrown>(error: Thrown): Thrown =>
+  error instanceof InvalidArgumentError ? Object.defineProperty(error, INVALID, { value: true }) : error;
 
 export const isInvalidCall = (error: object): boolean => INVALID in error;

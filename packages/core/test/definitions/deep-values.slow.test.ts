@@ -241,6 +241,15 @@ describe("with replicate: 'rows' and a custom codec", () => {
     await t.expectHealthy();
   });
 
+  test("the limit counts the levels in an error's cause", async () => {
+    const commands = { wrap: (_: unknown, levels: number) => new Error('invalid', { cause: nested(levels) }) };
+    const codec = { encode: serialize, decode: deserialize };
+    const t = await startRows(defineTables({ ...tables, commands, replicate: 'rows', codec }));
+    const wrap = (levels: number) => t.run(t.node('1').propose(['wrap', levels]));
+    expect(levelsOf((await wrap(100)).cause)).toBe(100);
+    await expect(wrap(LOGGED_LEVELS)).rejects.toThrow(`more than ${LOGGED_LEVELS} levels`);
+  });
+
   test('a result may have cycles and shared objects', async () => {
     const commands = {
       cycle() {

@@ -127,6 +127,11 @@ describe('a query that throws', () => {
     ["reading 'balance'", (db: { missing: Account }) => db.missing.balance],
     ['JSON', () => JSON.parse('{')],
     ['the result of show', () => new Date(0)],
+    [
+      'no index typo',
+      (db: { accounts: { list(options: object): unknown } }) => db.accounts.list({ index: 'typo', limit: 1 }),
+    ],
+    ['limit', (db: { accounts: { list(options: object): unknown } }) => db.accounts.list({ limit: 0 })],
     ['must not change', (db: { accounts: Map<string, Account> }) => db.accounts.set('a', { balance: 0 })],
   ])('fails for a bug: %s', async (message, fail) => {
     expect((await run(fail as () => unknown)).failure?.message).toContain(message);

@@ -35,5 +35,8 @@ export function isTooDeepToLog(copy: unknown, isTree: boolean = false): boolean 
 
 function contentsOf(object: object): unknown[] {
   if (isCollection(object)) return isInstance(object, Map) ? [...object].flat() : [...object];
-  return isBinary(object) ? [] : Object.values(object);
+  if (isBinary(object)) return [];
+  if (Array.isArray(object) || Object.getPrototypeOf(object) === Object.prototype) return Object.values(object);
+  // A custom codec has made this instance. The `cause` of an error is not enumerable, and a getter could create further objects.
+  return Object.getOwnPropertyNames(object).map((key): unknown => Reflect.getOwnPropertyDescriptor(object, key)!.value);
 }
