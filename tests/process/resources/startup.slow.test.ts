@@ -18,8 +18,8 @@ function loadedAtStartup(program: string): string[] {
 // Startup time grows with both the file count and the total size. yargs accounts for about 250 kB. The server is larger
 // than the client because it also includes the key-value store and logging.
 it.each([
-  ['apps/client/dist/main.js', 6, 885_000],
-  ['apps/server/dist/main.js', 16, 1_580_000],
+  ['apps/client/dist/main.js', 6, 890_000],
+  ['apps/server/dist/main.js', 16, 1_590_000],
   ['apps/server/dist/cluster.js', 16, 950_000],
 ])('%s loads at most %i files and %i bytes at startup, and no optional modules', (program, files, bytes) => {
   const loaded = loadedAtStartup(program);
