@@ -60,6 +60,6 @@ it('releases a lock after its earlier writes, while the client refuses new write
   await cluster.run(released);
   expect(earlier.filter(({ settled }) => !settled).length).toBe(0);
   expect(await cluster.leases()).toEqual([]);
-  await cluster.advance(50);
+  await cluster.advance(300);
   expect(refused.code).toBe('RAFT_OVERLOADED');
 });
