@@ -137,6 +137,9 @@ importers:
 
   apps/client:
     devDependencies:
+      '@raft/archive':
+        specifier: workspace:^
+        version: link:../../packages/archive
       '@raft/cli':
         specifier: workspace:^
         version: link:../../packages/cli
@@ -304,6 +307,21 @@ importers:
       keyv-6:
         specifier: npm:keyv@6.2.0
         version: keyv@6.2.0
+
+  packages/archive:
+    dependencies:
+      '@raft/core':
+        specifier: workspace:^
+        version: link:../core
+      '@raft/member':
+        specifier: workspace:^
+        version: link:../member
+      '@raft/service':
+        specifier: workspace:^
+        version: link:../service
+      '@raft/storage-common':
+        specifier: workspace:^
+        version: link:../storage-common
 
   packages/cli:
     dependencies:
