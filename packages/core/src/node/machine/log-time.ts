@@ -1,7 +1,7 @@
 import type { LogIndex } from '../../types.js';
 
 /** The time stalls for a smaller step back. It follows a larger one, or one wrong clock would freeze it forever. */
-const MAX_STEP_BACK_MS = 5000;
+export const MAX_STEP_BACK_MS = 5000;
 
 /**
  * The leader's time as of each log index (`consensus/extensions/log-time.ts`). It is part of the replicated state.

@@ -1,0 +1,129 @@
+import { stat } from 'node:fs/promises';
+import { InvalidArgumentError, type LogIndex } from '@raft/core';
+import { fileError, ignoreMissing } from './errors.js';
+import { type Backup, type Header, listNumbers, pathOf, type Position, type Segment } from './format.js';
+import { SegmentReader } from './segment-file.js';
+
+/** The archive has the rows at every point from the first of `backups` to `until`. */
+export interface Range {
+  readonly backups: readonly Backup[];
+  readonly until: Position;
+  /** Whether the archiver can extend the range, or has to take a backup first. */
+  readonly isOpen: boolean;
+}
+
+/** What an archive has, according to its headers and its newest segment. */
+export interface Catalog {
+  readonly directory: string;
+  /** Oldest first, like `ranges`. */
+  readonly backups: readonly Backup[];
+  readonly ranges: readonly Range[];
+  readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
+  readonly newest: { readonly segment: Segment; readonly end: SegmentEnd } | undefined;
+}
+
+export interface SegmentEnd extends Position {
+  readonly mark: string;
+  readonly bytes: number;
+  readonly isCorrupt: boolean;
+}
+
+/** An unbroken part of the log. The rows are known from the first backup in it. */
+interface Stretch {
+  readonly history: number;
+  readonly from: LogIndex;
+  until: Position;
+}
+
+export const sizeOf = async (path: string): Promise<number | undefined> =>
+  (await stat(path).catch(ignoreMissing))?.size;
+
+/** Resolves with undefined if the header is missing, unfinished or corrupt. */
+export async function readSegment(directory: string, number: number): Promise<Segment | undefined> {
+  const reader = await SegmentReader.open(directory, number).catch((error: unknown) => void fileError(error));
+  await reader?.close();
+  return reader?.segment;
+}
+
+/** Reads a whole segment, to find the last position that a reader can reach. */
+export async function findEnd(directory: string, { number, start }: Segment): Promise<SegmentEnd> {
+  let [end, isCorrupt] = [start, false];
+  let reader: SegmentReader | undefined;
+  try {
+    reader = await SegmentReader.open(directory, number);
+    for (let page; (page = await reader?.next()) !== undefined;)
+      end = { index: page.index, time: page.time, mark: Buffer.from(page.mark).toString('base64') };
+  } catch (error) {
+    fileError(error);
+    isCorrupt = true;
+  } finally {
+    await reader?.close();
+  }
+  return { ...end, bytes: (await sizeOf(pathOf(directory, number, 'log'))) ?? 0, isCorrupt };
+}
+
+/** `verifiesFrom` is the first segment whose pages are all read. For earlier ones, the right size is enough. */
+export async function readCatalog(directory: string, verifiesFrom: number = Infinity): Promise<Catalog> {
+  const [stretches, backups]: [Stretch[], Backup[]] = [[], []];
+  const stepsBack: NonNullable<Header['stepBack']>[] = [];
+  let last: Segment | undefined;
+  for (const number of await listNumbers(directory, 'log')) {
+    const segment = await readSegment(directory, number);
+    if (segment === undefined) continue;
+    const { backup, history, previous, start, stepBack, switched } = segment;
+    const stretch = stretches.at(-1);
+    if (last !== undefined && stretch !== undefined) {
+      const isIntact =
+        last.number === number - 1 &&
+        last.number < verifiesFrom &&
+        previous?.bytes === (await sizeOf(pathOf(directory, last.number, 'log')));
+      stretch.until = isIntact && previous !== undefined ? previous : await findEnd(directory, last);
+    }
+    if (stretch?.history !== history || start.index > stretch.until.index)
+      stretches.push({ history, from: start.index, until: start });
+    if (switched !== undefined) {
+      stretches.at(-1)!.until = switched;
+      stretches.push({ history, from: switched.lastIndex, until: start });
+    }
+    if (stepBack !== undefined) stepsBack.push(stepBack);
+    if (backup !== undefined && (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes)
+      backups.push(backup);
+    last = segment;
+  }
+  const newest = last && { segment: last, end: await findEnd(directory, last) };
+  if (newest !== undefined) stretches.at(-1)!.until = newest.end;
+  return { directory, backups, ranges: rangesOf(backups, stretches), stepsBack, newest };
+}
+
+function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Range[] {
+  const ranges = new Map<Stretch | Backup, Range & { backups: Backup[] }>();
+  for (const backup of backups) {
+    const stretch = stretches.findLast(
+      ({ from, history, until }) => history === backup.history && from <= backup.index && backup.index <= until.index,
+    );
+    // Without the entries around it, a backup is a range with one point.
+    const range = ranges.get(stretch ?? backup);
+    if (range !== undefined) range.backups.push(backup);
+    else {
+      const { index, time } = stretch?.until ?? backup;
+      ranges.set(stretch ?? backup, {
+        backups: [backup],
+        until: { index, time },
+        isOpen: stretch === stretches.at(-1),
+      });
+    }
+  }
+  return [...ranges.values()];
+}
+
+/** Like {@link readCatalog}, for readers. The result has at least one backup. */
+export async function openArchive(directory: string): Promise<Catalog> {
+  const catalog = await readCatalog(directory).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
+    throw new InvalidArgumentError(`cannot read the archive ${directory}: there is no such directory`);
+  });
+  if (catalog.backups.length > 0) return catalog;
+  throw new InvalidArgumentError(
+    `cannot read the archive ${directory}: ${catalog.newest ? 'it has no complete backup yet' : 'no archiver has written to this directory'}`,
+  );
+}

@@ -1,0 +1,110 @@
+import { AbortedError, type LogIndex } from '@raft/core';
+import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
+import { openArchive } from '../files/catalog.js';
+import { checkTables } from './check-tables.js';
+import { Feed } from './feed.js';
+import { checkPoint, type Point } from './points.js';
+import { type AnyRows, Selection, type SelectionOptions } from './selection.js';
+
+/** A change of one row. `before` is absent for a new row, and `after` for a deleted one. Check `table` to narrow their type. */
+export type RowChange<Rows = AnyRows, Name extends keyof Rows = keyof Rows> = {
+  [Table in Name]: {
+    readonly table: Table;
+    readonly key: string;
+    /** The whole row. In a `migration` or a `gap`, or a call without `version`, it may have an earlier version's shape. */
+    readonly before?: Rows[Table];
+    readonly after?: Rows[Table];
+  };
+}[Name];
+
+/** What the log tells about a change before the oldest backup. `before` is present only if an earlier call has logged the row. */
+export type PartialChange<Rows = AnyRows, Name extends keyof Rows = keyof Rows> = RowChange<Rows, Name> & {
+  /** The properties that the call has changed, in place of `after`, if the row is unknown. A deletion has neither. */
+  readonly patch?: unknown;
+};
+
+export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Rows> {
+  /** Store it together with the event's effects, and pass it as `after` to continue with the next event. */
+  readonly cursor: string;
+  readonly index: LogIndex;
+  /** Milliseconds since 1970: `this.now` of the call, or the time of the backup. */
+  readonly time: number;
+  /**
+   * - `initial`: the rows that existed at the start.
+   * - `call`: all changes of one call or alarm.
+   * - `migration`: the changes of a version switch.
+   * - `gap`: the combined changes of calls that the archive lacks, or of a restore.
+   * - `checkpoint`: no changes, but a newer cursor, so that the cursor of a quiet table does not expire.
+   */
+  readonly cause: 'initial' | 'call' | 'migration' | 'gap' | 'checkpoint';
+  /** True if the next event continues this `initial`, `migration` or `gap`. Until the last one, the rows mix two states. */
+  readonly more?: true;
+  /** `[name, ...arguments]`, or `[name]` if the call has more than 256 bytes. */
+  readonly call?: readonly unknown[];
+  /** The version of the rows. Absent for a call between a switch and its `migration`, and for a call with `partial`. */
+  readonly version?: number;
+  /** Each `before` is that row's previous `after`. Only a call can have more than 1,000 changes. */
+  readonly changes: readonly RowChange<Rows, Name>[];
+  /** Replaces `changes` for a call before the oldest backup. You get such calls only if `since` is that early. */
+  readonly partial?: readonly PartialChange<Rows, Name>[];
+}
+
+export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof Rows> extends SelectionOptions<
+  Rows,
+  Name
+> {
+  /** Continues after the event with this cursor, which must be from the same `tables` and `key`. */
+  readonly after?: string | undefined;
+  /** Starts at this point, unless `after` is set. Without either, the feed starts with the rows of the oldest backup. */
+  readonly since?: Point | undefined;
+  /** Ends after this point. A `gap` that crosses it is included. */
+  readonly until?: Point | undefined;
+  /** Waits for more changes at the end of the archive. Default: false. */
+  readonly follow?: boolean | undefined;
+  /** Ends the iteration without an error. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Yields the committed changes in an archive, in log order. It needs no connection to the cluster.
+ *
+ * Throws `RAFT_HISTORY_GONE` if the archive no longer reaches back to `after`, and `RAFT_STORAGE_CORRUPT` at a corrupt or missing
+ * file that no later backup replaces.
+ *
+ * @example
+ * ```ts
+ * import { readChanges } from '@raft/archive';
+ *
+ * for await (const { call, changes } of readChanges('archive', { tables: ['orders'], key: 'o-17' })) {
+ *   for (const { before, after } of changes) console.log(call, before, after);
+ * }
+ * ```
+ */
+export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & string = keyof Rows & string>(
+  directory: string,
+  options: ChangesOptions<Rows, Name> = {},
+): AsyncGenerator<ChangeEvent<Rows, Name>, void> {
+  checkType('directory', directory, 'string');
+  checkOptions('readChanges', options, [
+    'stateMachine',
+    'tables',
+    'key',
+    'after',
+    'since',
+    'until',
+    'follow',
+    'signal',
+  ]);
+  checkOptional('after', options.after, 'string');
+  checkOptional('follow', options.follow, 'boolean');
+  checkPoint('since', options.since);
+  checkPoint('until', options.until);
+  const selection = new Selection(options);
+  const catalog = await openArchive(directory);
+  if (options.after === undefined) await checkTables(catalog, selection);
+  try {
+    yield* new Feed(catalog, selection, options).run() as AsyncGenerator<ChangeEvent<Rows, Name>, void>;
+  } catch (error) {
+    if (options.signal?.aborted !== true || !(error instanceof AbortedError)) throw error;
+  }
+}

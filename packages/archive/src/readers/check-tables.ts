@@ -1,0 +1,23 @@
+import { tableOf } from '@raft/core/internal';
+import type { Catalog } from '../files/catalog.js';
+import { decode, toRowEntry } from './row-entry.js';
+import type { Selection } from './selection.js';
+import { readSteps } from './steps.js';
+
+/** Throws for a table that the archive has never had. A deploy can add a table, so the log may have one that no backup lists. */
+export async function checkTables({ backups, directory }: Catalog, selection: Selection): Promise<void> {
+  const known = new Set(backups.flatMap(({ tables }) => Object.keys(tables)));
+  if (selection.knowsTables(known)) return;
+  const newest = backups.at(-1)!;
+  const encoding = { version: newest.version, format: selection.formatOf(newest.version, newest.encoding) };
+  for await (const steps of readSteps(directory, newest, {})) {
+    for (const step of steps) {
+      // The next backup has the tables of a new version.
+      if (step.kind === 'switch') return;
+      if (step.kind === 'command')
+        for (const { id } of toRowEntry(decode(encoding, step.data))?.writes ?? []) known.add(tableOf(id));
+    }
+    if (selection.knowsTables(known)) return;
+  }
+  selection.checkTables(known);
+}

@@ -1,0 +1,39 @@
+import { InvalidArgumentError, type LogIndex } from '@raft/core';
+import { crc32 } from '@raft/core/internal';
+import type { Selection } from './selection.js';
+
+/**
+ * Describes the rows that a consumer has: those of `backup` and the entries after it up to `index`, and then the first `offset`
+ * differences to the backup `next`. Before the end of the `initial` rows, `backup` is empty.
+ *
+ * Consumers store cursors, so their text cannot change: `1`, a checksum of the selection, and these fields, joined by dots.
+ */
+export interface Cursor {
+  readonly backup: string;
+  readonly index: LogIndex;
+  /** The log's time at `index`. It detects an archive that has lost these entries, and has others in their place. */
+  readonly time: number;
+  readonly next: string;
+  readonly offset: number;
+}
+
+export class CursorFormat {
+  readonly #scope: string;
+
+  constructor({ key, tables }: Selection) {
+    this.#scope = crc32(Buffer.from(JSON.stringify([tables, key]))).toString(16);
+  }
+
+  encode({ backup, index, next, offset, time }: Cursor): string {
+    return `1.${this.#scope}.${backup}.${index}.${time}.${next}.${offset}`;
+  }
+
+  decode(text: string): Cursor {
+    const [, scope, backup = '', index, time, next = '', offset] =
+      /^1\.(\w+)\.(\w*)\.(\d+)\.(\d+)\.(\w*)\.(\d+)$/.exec(text) ?? [];
+    if (scope === undefined) throw new InvalidArgumentError('invalid after: must be the cursor of an event');
+    if (scope !== this.#scope)
+      throw new InvalidArgumentError('invalid after: the cursor is from a feed with other tables or another key');
+    return { backup, index: Number(index), time: Number(time), next, offset: Number(offset) };
+  }
+}

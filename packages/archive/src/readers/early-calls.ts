@@ -1,0 +1,58 @@
+import { applyChange, isPatch, keyOf, LogTime, tableOf } from '@raft/core/internal';
+import type { Backup } from '../files/format.js';
+import { type Encoding, toRowEntry } from './row-entry.js';
+import { type AnyChange, changeOf } from './rows.js';
+import type { Selection } from './selection.js';
+
+export type AnyPartialChange = AnyChange & { readonly patch?: unknown };
+
+/** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */
+export class EarlyCalls {
+  readonly time: LogTime = new LogTime();
+  readonly #selection: Selection;
+  readonly #known = new Map<string, Uint8Array>();
+  #encoding: Encoding | undefined;
+
+  /** The log does not tell which version its first entries have, so this assumes the codec of the `backup` that follows them. */
+  constructor(selection: Selection, { encoding, version }: Backup) {
+    this.#selection = selection;
+    this.switchTo(version, encoding);
+  }
+
+  switchTo(version: number, encoding: string | undefined): void {
+    this.#known.clear();
+    this.#encoding =
+      encoding === undefined ? undefined : { version, format: this.#selection.formatOf(version, encoding) };
+  }
+
+  forget(): void {
+    this.#known.clear();
+  }
+
+  /** Returns undefined for an entry of a version that logged commands, or had another codec. */
+  apply(data: Uint8Array): { readonly call: readonly unknown[]; readonly partial: AnyPartialChange[] } | undefined {
+    const format = this.#encoding?.format;
+    let entry;
+    try {
+      entry = toRowEntry(format?.decode(data));
+    } catch {
+      return undefined;
+    }
+    if (entry === undefined || format === undefined) return undefined;
+    const partial: AnyPartialChange[] = [];
+    for (const { change, id } of entry.writes) {
+      if (!this.#selection.selects(id)) continue;
+      const bytes = this.#known.get(id);
+      const before = bytes && (format.decode(bytes) as object);
+      if (before === undefined && isPatch(change)) {
+        partial.push({ table: tableOf(id), key: keyOf(id), patch: change });
+        continue;
+      }
+      const after = applyChange(before, change) as object | undefined;
+      if (after === undefined) this.#known.delete(id);
+      else this.#known.set(id, format.encode(after, 'row'));
+      partial.push(changeOf(id, before, after));
+    }
+    return { call: entry.call, partial };
+  }
+}

@@ -1,0 +1,54 @@
+import { InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
+import type { Catalog, Range } from '../files/catalog.js';
+import type { Position } from '../files/format.js';
+
+/** A time by the cluster's clock, or a log index. */
+export type Point = Date | LogIndex;
+
+export function checkPoint(name: string, point: unknown): void {
+  const isValid =
+    point instanceof Date ? !Number.isNaN(point.getTime()) : Number.isSafeInteger(point) && Number(point) >= 0;
+  if (point !== undefined && !isValid)
+    throw new InvalidArgumentError(
+      `invalid ${name} ${String(point)}: must be a valid Date, or a log index as a number`,
+    );
+}
+
+/** Positive if `position` is after `point`, and negative if it is before it. */
+export const compare = (position: Position, point: Point): number =>
+  typeof point === 'number' ? position.index - point : position.time - point.getTime();
+
+const isoOf = (time: number): string => new Date(time).toISOString();
+const describePoint = (point: Point): string => (typeof point === 'number' ? `index ${point}` : point.toISOString());
+export const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index ${index})`;
+
+/** Returns the range that has the rows at `point`, if any. Throws if the point could mean two states. */
+export function rangeAt({ ranges, stepsBack }: Catalog, point: Point): Range | undefined {
+  const step = stepsBack.find(({ from, to }) => point instanceof Date && to <= +point && +point < from);
+  if (step !== undefined)
+    throw new InvalidArgumentError(
+      `the time ${describePoint(point)} occurred twice, because the cluster's clock went back from ${isoOf(step.from)} to ${isoOf(step.to)}; use the index of an event instead`,
+    );
+  const found = ranges.filter(
+    ({ backups, until }) => backups.some((backup) => compare(backup, point) <= 0) && compare(until, point) >= 0,
+  );
+  if (new Set(found.map(({ backups }) => backups[0]!.history)).size <= 1) return found.at(-1);
+  const spans = found.map(({ backups, until }) => `${describePosition(backups[0]!)} to ${describePosition(until)}`);
+  throw new InvalidArgumentError(
+    `${describePoint(point)} occurred before and after the cluster was replaced: from ${spans.join(', and from ')}; use ${typeof point === 'number' ? 'a time' : 'an index'} instead`,
+  );
+}
+
+/** `reached` is where a replay has ended before `point`, although the headers have promised more. */
+export function noRowsAt({ ranges }: Catalog, point: Point | undefined, reached?: Position, cause?: Error): RaftError {
+  const isBefore = (position: Position): boolean => point === undefined || compare(position, point) < 0;
+  const before = reached ?? ranges.map(({ until }) => until).findLast(isBefore);
+  const after = ranges.flatMap(({ backups }) => backups).find((backup) => !isBefore(backup));
+  const nearest = [before, after].flatMap((position) => (position ? describePosition(position) : []));
+  const reason = cause === undefined ? '' : ` (${cause.message})`;
+  return new RaftError(
+    'RAFT_HISTORY_GONE',
+    `the archive does not have the rows at ${point === undefined ? 'its end' : describePoint(point)}${reason}${nearest.length === 0 ? '' : `; it has them at ${nearest.join(' and at ')}`}`,
+    { cause },
+  );
+}

@@ -1,0 +1,180 @@
+import { type LogIndex, StorageError } from '@raft/core';
+import {
+  applyChange,
+  crc32,
+  deepEqual,
+  isPatch,
+  keyOf,
+  LogTime,
+  PatchMismatchError,
+  tableOf,
+} from '@raft/core/internal';
+import type { BackupContents, BackupVisitor, StateHeader } from '../files/backup-file.js';
+import { Digests } from '../files/digests.js';
+import type { Backup } from '../files/format.js';
+import { decode, type Encoding, type RowWrite, toRowEntry } from './row-entry.js';
+import type { Selection } from './selection.js';
+
+export interface AnyChange {
+  readonly table: string;
+  readonly key: string;
+  readonly before?: object;
+  readonly after?: object;
+}
+
+export function changeOf(id: string, before: object | undefined, after: object | undefined): AnyChange {
+  const [table, key] = [tableOf(id), keyOf(id)];
+  if (before === undefined) return after === undefined ? { table, key } : { table, key, after };
+  return after === undefined ? { table, key, before } : { table, key, before, after };
+}
+
+/** One character for each byte. Such a string needs far less memory than a `Uint8Array` or the row's objects. */
+const toText = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+const toBytes = (text: string | undefined): Uint8Array | undefined =>
+  text === undefined ? undefined : Buffer.from(text, 'latin1');
+
+/** A copy of the selected rows, to which row entries are applied. It stays encoded, so a consumer can change what it gets. */
+export class Rows {
+  readonly time: LogTime = new LogTime();
+  readonly #selection: Selection;
+  readonly #texts = new Map<string, string>();
+  readonly #digests = new Digests();
+  #contents!: BackupContents;
+  #encoding!: Encoding;
+  /** Set after a switch, which migrates all rows with the application's code. Only the rows that were written since are known. */
+  #switched: { readonly encoding: Encoding; readonly written: Map<string, Encoding>; since: Set<string> } | undefined;
+
+  private constructor(selection: Selection) {
+    this.#selection = selection;
+  }
+
+  /** `old` only saves memory, by sharing the rows that are equal. */
+  static async load(
+    read: (visitor: BackupVisitor) => Promise<BackupContents>,
+    selection: Selection,
+    old?: Rows,
+  ): Promise<Rows> {
+    const rows = new Rows(selection);
+    rows.#contents = await read({
+      header({ encoding, time, version }: StateHeader) {
+        rows.#encoding = { version, format: selection.formatOf(version, encoding) };
+        rows.time.restore(time);
+      },
+      row(id, bytes) {
+        if (!selection.keeps(id)) return;
+        const [text, oldText] = [toText(bytes), old && old.#texts.get(id)];
+        rows.#texts.set(id, text === oldText ? oldText : text);
+        rows.#digests.replace(id, undefined, bytes);
+      },
+    });
+    return rows;
+  }
+
+  /** The backup that the rows were loaded from. */
+  get contents(): BackupContents {
+    return this.#contents;
+  }
+
+  /** Undefined between a switch and the next backup. */
+  get version(): number | undefined {
+    return this.#switched === undefined ? this.#encoding.version : undefined;
+  }
+
+  /** The ids of the selected rows, sorted. */
+  ids(): string[] {
+    return [...this.#texts.keys()].filter((id) => this.#selection.selects(id)).sort();
+  }
+
+  bytesOf(id: string): Uint8Array | undefined {
+    return toBytes(this.#texts.get(id));
+  }
+
+  sizeOf(id: string): number {
+    return this.#texts.get(id)?.length ?? 0;
+  }
+
+  get(id: string): object | undefined {
+    const bytes = this.bytesOf(id);
+    return bytes && (decode(this.#switched?.written.get(id) ?? this.#encoding, bytes) as object);
+  }
+
+  passTime(index: LogIndex, time: number): void {
+    this.time.record(index, time);
+    this.time.endBatch(index);
+  }
+
+  switchTo(version: number, encoding: string): void {
+    const next = { version, format: this.#selection.formatOf(version, encoding) };
+    this.#switched = { encoding: next, written: this.#switched?.written ?? new Map(), since: new Set() };
+  }
+
+  /**
+   * Returns the call and its selected changes. Returns undefined if it changes a row that the migration may have changed too, and
+   * throws `RAFT_STORAGE_CORRUPT` if it does not fit the rows. In both cases, the rows stay as they were.
+   */
+  apply(
+    index: LogIndex,
+    data: Uint8Array,
+  ): { readonly call: readonly unknown[]; readonly changes: AnyChange[] } | undefined {
+    const switched = this.#switched;
+    const encoding = switched?.encoding ?? this.#encoding;
+    const entry = toRowEntry(decode(encoding, data));
+    const updates = entry?.writes
+      .filter(({ id }) => this.#selection.keeps(id))
+      .map((write) => this.#update(write, encoding));
+    if (entry === undefined || !updates!.every((update) => update !== undefined)) {
+      if (switched !== undefined) return undefined;
+      throw new StorageError('RAFT_STORAGE_CORRUPT', `the entry at index ${index} does not fit the rows before it`);
+    }
+    const changes: AnyChange[] = [];
+    for (const { id, before, after } of updates) {
+      const bytes = after && encoding.format.encode(after, 'row');
+      const [oldText, text] = [this.#texts.get(id), bytes && toText(bytes)];
+      if (text === undefined) this.#texts.delete(id);
+      else this.#texts.set(id, text);
+      this.#digests.replace(id, toBytes(oldText), bytes);
+      switched?.written.set(id, encoding);
+      switched?.since.add(id);
+      if (text !== oldText && this.#selection.selects(id)) changes.push(changeOf(id, before, after));
+    }
+    return { call: entry.call, changes };
+  }
+
+  #update({ change, checksum, id }: RowWrite, { format }: Encoding): Update | undefined {
+    const before = this.get(id);
+    try {
+      if (checksum !== undefined) {
+        if (before === undefined || crc32(format.encode(before, 'row')) !== checksum) return undefined;
+      } else if (isPatch(change) && this.#switched?.since.has(id) === false) return undefined;
+      return { id, before, after: applyChange(before, change) as object | undefined };
+    } catch (error) {
+      // After a switch, the new codec may be unable to encode the old row.
+      if (error instanceof PatchMismatchError || this.#switched !== undefined) return undefined;
+      throw error;
+    }
+  }
+
+  /** Whether the backup has exactly these rows, according to its digests. */
+  matches({ tables, version }: Backup): boolean {
+    const includes = (table: string, group: number): boolean => this.#selection.keepsGroup(table, group);
+    return version === this.version && this.#digests.equals(Digests.decode(tables), includes);
+  }
+
+  /** The sorted ids of the selected rows that differ from those in `old`. A custom codec may encode equal rows differently. */
+  idsChangedSince(old: Rows): string[] {
+    const ids: string[] = [];
+    for (const [id, text] of this.#texts) {
+      if (text === old.#texts.get(id) || !this.#selection.selects(id)) continue;
+      if (!old.#texts.has(id) || !deepEqual(old.get(id), this.get(id))) ids.push(id);
+    }
+    for (const id of old.#texts.keys()) if (!this.#texts.has(id) && this.#selection.selects(id)) ids.push(id);
+    return ids.sort();
+  }
+}
+
+interface Update {
+  readonly id: string;
+  readonly before: object | undefined;
+  readonly after: object | undefined;
+}

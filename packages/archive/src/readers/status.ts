@@ -1,0 +1,38 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { LogIndex } from '@raft/core';
+import { checkType } from '@raft/core/internal';
+import { openArchive, sizeOf } from '../files/catalog.js';
+import type { Position } from '../files/format.js';
+
+/** The archive has the rows at every point from `since` to `until`. */
+export interface ArchiveRange {
+  readonly since: { readonly index: LogIndex; readonly time: Date };
+  readonly until: { readonly index: LogIndex; readonly time: Date };
+}
+
+export interface ArchiveStatus {
+  /** The last range has every write that was acknowledged before this time. It advances every second, even without writes. */
+  readonly completeUntil: Date;
+  /** How far `completeUntil` is behind this machine's clock, in milliseconds. Alert if it keeps growing. */
+  readonly lagMs: number;
+  /** Oldest first. A gap, a migration or a replaced cluster separates each range from the next. */
+  readonly ranges: readonly ArchiveRange[];
+  /** The size of the directory. */
+  readonly bytes: number;
+}
+
+/**
+ * Reports which points an archive has. It reads only the headers of the files and the newest segment, so it suits a health check.
+ * It notices a missing or truncated file, but not corruption inside an older one.
+ */
+export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
+  checkType('directory', directory, 'string');
+  const toPoint = ({ index, time }: Position): ArchiveRange['since'] => ({ index, time: new Date(time) });
+  const catalog = await openArchive(directory);
+  const ranges = catalog.ranges.map(({ backups, until }) => ({ since: toPoint(backups[0]!), until: toPoint(until) }));
+  let bytes = 0;
+  for (const name of await readdir(directory)) bytes += (await sizeOf(join(directory, name))) ?? 0;
+  const completeUntil = ranges.at(-1)!.until.time;
+  return { completeUntil, lagMs: Math.max(0, Date.now() - completeUntil.getTime()), ranges, bytes };
+}

@@ -1,0 +1,187 @@
+import { type LogIndex, StorageError } from '@raft/core';
+import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
+import { readSegment } from '../files/catalog.js';
+import { fileError } from '../files/errors.js';
+import { type Backup, listNumbers, type Page, pathOf, type Position, type Segment } from '../files/format.js';
+import { SegmentReader } from '../files/segment-file.js';
+import { pause } from '../pause.js';
+
+export type Step =
+  | RowLogEntry
+  /** The archive lacks the entries after `index`. `error` is set unless the archiver knew, and has therefore taken a backup. */
+  | { readonly kind: 'gap'; readonly index: LogIndex; readonly error?: Error | undefined }
+  | { readonly kind: 'backup'; readonly index: LogIndex; readonly backup: Backup }
+  /** The end of a page. `bytes` is its size. */
+  | ({ readonly kind: 'checked'; readonly bytes: number } & Position);
+
+export interface StepOptions {
+  /** Yields each backup at its index. The steps then pause wherever a backup is still in progress. */
+  readonly hasBackups?: boolean | undefined;
+  readonly follow?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const FOLLOW_MS = 50;
+/** A tool that copies an archive may finish the files in any order. A follower waits this long before it declares one lost. */
+const COPY_WAIT_MS = 10_000;
+
+/**
+ * Yields what follows the backup `start`, or everything, in log order. The sequence does not depend on when the files are read,
+ * which is what makes a cursor work.
+ */
+export function readSteps(
+  directory: string,
+  start: Backup | undefined,
+  options: StepOptions,
+): AsyncGenerator<Step[], void> {
+  return new StepReader(directory, start, options).run();
+}
+
+class StepReader {
+  readonly #directory: string;
+  readonly #options: StepOptions;
+  #history: number | undefined;
+  /** The steps have reached this index, this segment and this backup. */
+  #index: LogIndex;
+  #number: number;
+  #backupNumber: number;
+  /** Why the last segment has ended early. */
+  #error: Error | undefined;
+  #upcoming: Backup[] = [];
+  #steps: Step[] = [];
+
+  constructor(directory: string, start: Backup | undefined, options: StepOptions) {
+    this.#directory = directory;
+    this.#options = options;
+    this.#history = start?.history;
+    this.#index = start?.index ?? 0;
+    this.#number = (start?.number ?? 1) - 1;
+    this.#backupNumber = start?.number ?? 0;
+  }
+
+  async *run(): AsyncGenerator<Step[], void> {
+    let reader: SegmentReader | undefined;
+    let after = 0;
+    let stuckAt: number | undefined;
+    try {
+      while (this.#options.signal?.aborted !== true) {
+        // Look first: once the next segment exists, the current one is complete.
+        const next = await this.#nextSegment();
+        for (let page; reader !== undefined && (page = await this.#read(reader)) !== undefined; after = page.index) {
+          this.#addPage(after, page);
+          yield this.#steps.splice(0);
+          if (this.#options.signal?.aborted) return;
+        }
+        if (next === undefined && this.#error !== undefined) {
+          // The archiver may still replace what is missing, so a later reader may get further.
+          yield [{ kind: 'gap', index: this.#index, error: this.#error }];
+          this.#error = undefined;
+          await reader?.close();
+          reader = undefined;
+        }
+        const isCopying = next !== undefined && this.#error === undefined && this.#isLostBefore(next);
+        stuckAt = isCopying ? (stuckAt ?? performance.now()) : undefined;
+        const waits = this.#options.follow === true && performance.now() - (stuckAt ?? -Infinity) < COPY_WAIT_MS;
+        if (next !== undefined && !waits && (await this.#enter(next))) {
+          await reader?.close();
+          reader = undefined;
+          reader = await SegmentReader.open(this.#directory, next.number).catch((error: unknown) => this.#fail(error));
+          [after, stuckAt] = [next.start.index, undefined];
+          yield this.#steps.splice(0);
+        } else if (this.#options.follow === true) await pause(FOLLOW_MS, this.#options.signal);
+        else return;
+      }
+    } finally {
+      await reader?.close();
+    }
+  }
+
+  /** Resolves with the first later segment that has a valid header. */
+  async #nextSegment(): Promise<Segment | undefined> {
+    for (const number of await listNumbers(this.#directory, 'log')) {
+      if (number <= this.#number) continue;
+      const reader = await SegmentReader.open(this.#directory, number).catch((error: unknown) => this.#fail(error));
+      await reader?.close();
+      if (reader !== undefined) return reader.segment;
+    }
+    return undefined;
+  }
+
+  #read(reader: SegmentReader): Promise<Page | undefined> {
+    return reader.next().catch((error: unknown) => this.#fail(error));
+  }
+
+  #fail(error: unknown): undefined {
+    this.#error = fileError(error);
+  }
+
+  /** Whether the archiver has written entries before `segment` that this reader has not found. */
+  #isLostBefore({ history, previous }: Segment): boolean {
+    return history === this.#history && previous !== undefined && previous.index > this.#index;
+  }
+
+  /** Resolves with false if the segment's backup is still in progress. */
+  async #enter(segment: Segment): Promise<boolean> {
+    const backups = this.#options.hasBackups === true ? await this.#backupsFor(segment) : [];
+    if (backups === undefined) return false;
+    if (segment.history !== this.#history) {
+      if (this.#history !== undefined) this.#steps.push({ kind: 'gap', index: this.#index });
+      [this.#history, this.#index, this.#upcoming] = [segment.history, segment.start.index, []];
+    }
+    const error = this.#isLostBefore(segment) ? (this.#error ?? this.#missingBefore(segment)) : undefined;
+    for (const backup of backups) if (backup.index >= this.#index) this.#upcoming.push(backup);
+    this.#backupNumber = Math.max(this.#backupNumber, ...backups.map(({ number }) => number));
+    // The archiver describes a backup only once the log has reached it, so these were all in the gap.
+    while ((this.#upcoming[0]?.index ?? Infinity) <= segment.start.index) {
+      this.#skipTo(this.#upcoming[0]!.index, error);
+      this.#passBackups();
+    }
+    this.#skipTo(segment.start.index, error);
+    [this.#number, this.#error] = [segment.number, undefined];
+    return true;
+  }
+
+  /** Resolves with the backups that begin or end with `segment` and are still unknown, or with undefined if one is in progress. */
+  async #backupsFor({ backup, number, pendingBackup }: Segment): Promise<Backup[] | undefined> {
+    const backups = backup !== undefined && backup.number > this.#backupNumber ? [backup] : [];
+    if (pendingBackup === undefined || pendingBackup <= this.#backupNumber) return backups;
+    for (const later of await listNumbers(this.#directory, 'log')) {
+      const segment = later > number ? await readSegment(this.#directory, later) : undefined;
+      if (segment === undefined || segment.pendingBackup === pendingBackup) continue;
+      return segment.backup?.number === pendingBackup ? [...backups, segment.backup] : backups;
+    }
+    return undefined;
+  }
+
+  #missingBefore({ number }: Segment): Error {
+    const message = `${pathOf(this.#directory, number - 1, 'log')} or an earlier segment is missing or truncated`;
+    return new StorageError('RAFT_STORAGE_CORRUPT', message);
+  }
+
+  #skipTo(index: LogIndex, error: Error | undefined): void {
+    if (index <= this.#index) return;
+    this.#steps.push({ kind: 'gap', index: this.#index, error });
+    this.#index = index;
+  }
+
+  #addPage(after: LogIndex, { entries, index, time }: Page): void {
+    for (const entry of decodeRowLog(after, entries)) {
+      // A segment begins before its backup, and the archiver repeats the entries of a corrupt one.
+      if (entry.index <= this.#index) continue;
+      this.#index = entry.index - 1;
+      this.#passBackups();
+      this.#steps.push(entry);
+    }
+    if (index < this.#index) return;
+    this.#index = index;
+    this.#passBackups();
+    this.#steps.push({ kind: 'checked', index, time, bytes: entries.length });
+  }
+
+  #passBackups(): void {
+    while (this.#upcoming.length > 0 && this.#upcoming[0]!.index <= this.#index) {
+      const backup = this.#upcoming.shift()!;
+      this.#steps.push({ kind: 'backup', index: backup.index, backup });
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import { randomInt } from 'node:crypto';
+import { type BackupOrigin, InvalidArgumentError, type LogIndex, systemClock } from '@raft/core';
+import {
+  checkOptional,
+  checkOptions,
+  checkType,
+  encodeBackupHeader,
+  encodeOrigin,
+  frameSnapshot,
+  withHeader,
+  writeObjects,
+} from '@raft/core/internal';
+import { writeSnapshot } from '@raft/member/internal';
+import { saveBackup } from '@raft/storage-common';
+import { openArchive } from '../files/catalog.js';
+import { throwIfAborted } from './load.js';
+import { checkPoint } from './points.js';
+import { replay, type Replayed, type ReplayOptions } from './replay.js';
+import { Selection, type SelectionOptions } from './selection.js';
+
+export interface WriteBackupOptions extends ReplayOptions, Pick<SelectionOptions<unknown, string>, 'stateMachine'> {
+  /**
+   * With `joinCluster`, the key-value store comes from the last backup before the point. Jobs and `once` may then repeat work that
+   * the rows already show, so this must be true unless the point is that of a backup. Default: false.
+   */
+  readonly acceptOlderKeys?: boolean | undefined;
+}
+
+export interface RestoredPoint {
+  readonly index: LogIndex;
+  /** The rows include every write that was acknowledged before this time, in milliseconds since 1970. */
+  readonly time: number;
+  /** With `joinCluster`, the time of the key-value store. */
+  readonly keysTime?: number;
+}
+
+/**
+ * Writes an ordinary backup, for `restoreFrom`, with the rows as they were at one point of an archive. `file` is replaced only after
+ * the backup is complete. Rejects with `RAFT_HISTORY_GONE`, and names the nearest points, if the archive lacks the point.
+ */
+export async function writeBackup(
+  directory: string,
+  file: string,
+  options: WriteBackupOptions = {},
+): Promise<RestoredPoint> {
+  checkType('directory', directory, 'string');
+  checkType('file', file, 'string');
+  checkOptions('writeBackup', options, ['stateMachine', 'at', 'acceptOlderKeys', 'signal', 'onProgress']);
+  checkOptional('acceptOlderKeys', options.acceptOlderKeys, 'boolean');
+  checkOptional('onProgress', options.onProgress, 'function');
+  checkPoint('at', options.at);
+  const selection = new Selection({ stateMachine: options.stateMachine });
+  const replayed = await replay(await openArchive(directory), selection, options, true);
+  const { backup, index, store, time } = replayed;
+  if (store.length > 0 && index > backup.index && options.acceptOlderKeys !== true)
+    throw new InvalidArgumentError(
+      `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore index ${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
+    );
+  await saveBackup({ backup: () => encodeBackup(replayed, options.signal) }, file);
+  return store.length > 0 ? { index, time, keysTime: backup.time } : { index, time };
+}
+
+async function* encodeBackup(
+  { index, rows, store, time }: Replayed,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array, void> {
+  const { commandVersion, encoding, info, version } = rows.contents;
+  const { index: _index, bytes: _bytes, ...known } = info;
+  const origin = encodeOrigin({ ...(known as BackupOrigin), time: new Date(time).toISOString() });
+  const ids = rows.ids();
+  function* records(): Generator<[string, Uint8Array | undefined], void> {
+    for (const id of ids) yield [id, rows.bytesOf(id)];
+  }
+  const app = {
+    snapshot: () =>
+      withHeader(
+        () => ({ version, time: rows.time.now, rows: encoding }),
+        () => writeObjects('defineTables', records(), systemClock()),
+      ),
+  };
+  const keys = {
+    async *snapshot() {
+      yield* store;
+    },
+  };
+  async function* snapshot(): AsyncGenerator<Uint8Array, void> {
+    for await (const chunk of frameSnapshot(
+      [origin].values(),
+      store.length > 0 ? writeSnapshot(app, keys) : app.snapshot(),
+    )) {
+      throwIfAborted(signal);
+      yield chunk;
+    }
+  }
+  // A backup begins with its size. Encoding it twice saves keeping it in memory.
+  let snapshotBytes = 0;
+  for await (const chunk of snapshot()) snapshotBytes += chunk.length;
+  yield encodeBackupHeader({ id: randomInt(1, 2 ** 48), index, commandVersion, snapshotBytes });
+  yield* snapshot();
+}
