@@ -1,5 +1,6 @@
+import { splitSnapshot, writeSnapshot } from '@raft/service/internal';
 import { describe, expect, it } from 'vitest';
-import { digestOf, splitSnapshot, writeSnapshot } from '../src/app/snapshot.js';
+import { digestOf } from '../src/app/snapshot.js';
 
 async function* stream(parts: readonly string[]): AsyncGenerator<Uint8Array> {
   for (const part of parts) yield Buffer.from(part, 'latin1');
