@@ -29,6 +29,7 @@ const benchmarks = {
   memory: 'peak memory and event-loop pauses with many keys, large values and churn',
   'large-state': 'pauses and memory of a large state during a snapshot, a backup, a check, a join and a restart',
   restart: 'time that a node with large tables takes to stop and to restart, at best and at worst',
+  archive: 'time and memory of a change feed and a restore, with a day and a week of history',
   versions: 'rolling deploys that migrate 100,000 objects or 1,000,000 rows, and alarms',
   storage: 'append rate and recovery time of a storage backend',
   'idle-groups': 'CPU time, memory and messages of thousands of idle Raft groups',

@@ -38,3 +38,18 @@ test('the restart benchmark replays commands only after a crash, and most at the
   expect(early).toBeGreaterThan(400);
   expect(threshold).toBeGreaterThan(7 * early!);
 });
+
+test('the transfers benchmark finds every transfer in the archive', options, async () => {
+  const results = await runBenchmark('transfers', [...short, '--replicate', 'rows', '--archive']);
+  expect(results.at(-1)).toMatchObject({ 'lost calls': 0, gaps: 0 });
+});
+
+test('the archive benchmark reads every row, update and migrated row', options, async () => {
+  expect(await runBenchmark('archive', '--records 2500 --updates 700 --days 2'.split(' '))).toMatchObject([
+    { days: 1 },
+    { days: 2 },
+    { cause: 'initial', rows: 2500 },
+    { cause: 'call', rows: 700 },
+    { cause: 'migration', rows: 2500 },
+  ]);
+});
