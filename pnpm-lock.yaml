@@ -313,9 +313,6 @@ importers:
       '@raft/core':
         specifier: workspace:^
         version: link:../core
-      '@raft/member':
-        specifier: workspace:^
-        version: link:../member
       '@raft/service':
         specifier: workspace:^
         version: link:../service

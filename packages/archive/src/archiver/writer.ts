@@ -7,7 +7,7 @@ import { readArchivedBackup } from '../files/backup-file.js';
 import { readCatalog, sizeOf } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import { type Backup, type Header, isPartialBackup, listNumbers, pathOf } from '../files/format.js';
-import { SegmentWriter } from '../files/segment-file.js';
+import { SegmentWriter, syncSegment } from '../files/segment-file.js';
 
 /** Bounds what `archiveStatus` reads, and what a tool has to copy again. */
 const MAX_SEGMENT_BYTES = 32 * 2 ** 20;
@@ -48,6 +48,8 @@ export class ArchiveWriter {
     // These have rows that would otherwise never expire.
     for (const name of await readdir(directory)) if (isPartialBackup(name)) await rm(join(directory, name));
     if (newest === undefined) return;
+    // A process that was killed may not have synced its last page, and the next segment will depend on that page.
+    await syncSegment(directory, newest.segment.number);
     const { clusterUuid, history, pendingBackup } = newest.segment;
     const { bytes, index, mark, time } = newest.end;
     this.end = { clusterUuid, history, start: { index, time, mark } };

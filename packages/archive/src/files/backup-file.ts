@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { type BackupInfo, InvalidArgumentError, StorageError, systemClock } from '@raft/core';
 import { BackupCheck, keyedApiOf, readHeader, readObjects, unframeSnapshot } from '@raft/core/internal';
-import { splitSnapshot } from '@raft/member/internal';
+import { splitSnapshot } from '@raft/service/internal';
 import { isCorrupt } from './errors.js';
 import { type Backup, pathOf } from './format.js';
 

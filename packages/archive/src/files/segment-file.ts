@@ -53,6 +53,12 @@ export class SegmentWriter {
   }
 }
 
+export async function syncSegment(directory: string, number: number): Promise<void> {
+  // Windows syncs only a file that is open for writing.
+  const handle = await open(pathOf(directory, number, 'log'), 'r+');
+  await handle.datasync().finally(() => handle.close());
+}
+
 const isHead = (bytes: Buffer, at: number): boolean => crc32(bytes.subarray(at, at + 4)) === bytes.readUInt32LE(at + 4);
 
 /** Reads a segment, which may still be growing. Its methods throw `RAFT_STORAGE_CORRUPT`. */

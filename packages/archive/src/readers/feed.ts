@@ -150,7 +150,7 @@ export class Feed {
     const isBoundary = step.kind === 'gap' || (step.kind === 'backup' && step.backup.number > this.#backup.number);
     if (step.kind === 'gap' && step.index < index && !this.#isLost) throw this.#cursorGone(step.error);
     if (!(step.index > index || (isBoundary && step.index === index))) return;
-    if (!this.#isLost && this.#rows!.time.now !== time) throw this.#cursorGone();
+    if (this.#isLost ? this.#index < index : this.#rows!.time.now !== time) throw this.#cursorGone();
     if (offset === 0) this.#resume = undefined;
     // The consumer is in the middle of a difference, which must not change.
     else if (step.index > index && step.kind !== 'backup') this.#isLost = true;

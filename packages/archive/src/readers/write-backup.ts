@@ -10,7 +10,7 @@ import {
   withHeader,
   writeObjects,
 } from '@raft/core/internal';
-import { writeSnapshot } from '@raft/member/internal';
+import { writeSnapshot } from '@raft/service/internal';
 import { saveBackup } from '@raft/storage-common';
 import { openArchive } from '../files/catalog.js';
 import { throwIfAborted } from './load.js';
