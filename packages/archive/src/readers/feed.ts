@@ -141,7 +141,7 @@ export class Feed {
 
   #load(backup: Backup): Promise<Rows | Error> {
     const progress = (): void => throwIfAborted(this.#options.signal);
-    return loadRows(this.#catalog.directory, backup, this.#selection, { progress }, this.#rows);
+    return loadRows(this.#catalog.directory, backup, this.#selection, { progress });
   }
 
   /** Ends the silent replay at the first step that the consumer has not had. */
@@ -239,7 +239,7 @@ export class Feed {
       const changes: AnyChange[] = [];
       for (let bytes = 0; at < ids.length && changes.length < EVENT_ROWS && bytes < EVENT_BYTES; at++) {
         changes.push(changeOf(ids[at]!, old?.get(ids[at]!), rows.get(ids[at]!)));
-        bytes += rows.sizeOf(ids[at]!) + (old?.sizeOf(ids[at]!) ?? 0);
+        bytes += (rows.bytesOf(ids[at]!)?.length ?? 0) + (old?.bytesOf(ids[at]!)?.length ?? 0);
       }
       isLast = at >= ids.length;
       const end = { backup: backup.id, index, time: rows.time.now, next: '', offset: 0 };

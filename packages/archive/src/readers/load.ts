@@ -15,8 +15,7 @@ export function loadRows(
   backup: Backup,
   selection: Selection,
   extra: Pick<BackupVisitor, 'progress' | 'store'>,
-  old?: Rows,
 ): Promise<Rows | Error> {
   const read = (visitor: BackupVisitor) => readArchivedBackup(directory, backup, { ...visitor, ...extra });
-  return Rows.load(read, selection, old).catch(fileError);
+  return Rows.load(read, selection).catch(fileError);
 }

@@ -12,6 +12,7 @@ import {
 import type { BackupContents, BackupVisitor, StateHeader } from '../files/backup-file.js';
 import { Digests } from '../files/digests.js';
 import type { Backup } from '../files/format.js';
+import { ByteMap } from './byte-map.js';
 import { decode, type Encoding, type RowWrite, toRowEntry } from './row-entry.js';
 import type { Selection } from './selection.js';
 
@@ -28,17 +29,13 @@ export function changeOf(id: string, before: object | undefined, after: object |
   return after === undefined ? { table, key, before } : { table, key, before, after };
 }
 
-/** One character for each byte. Such a string needs far less memory than a `Uint8Array` or the row's objects. */
-const toText = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-const toBytes = (text: string | undefined): Uint8Array | undefined =>
-  text === undefined ? undefined : Buffer.from(text, 'latin1');
+const isSame = (a: Buffer | undefined, b: Uint8Array | undefined): boolean => (a && b ? a.equals(b) : a === b);
 
 /** A copy of the selected rows, to which row entries are applied. It stays encoded, so a consumer can change what it gets. */
 export class Rows {
   readonly time: LogTime = new LogTime();
   readonly #selection: Selection;
-  readonly #texts = new Map<string, string>();
+  readonly #bytes = new ByteMap();
   readonly #digests = new Digests();
   #contents!: BackupContents;
   #encoding!: Encoding;
@@ -49,12 +46,7 @@ export class Rows {
     this.#selection = selection;
   }
 
-  /** `old` only saves memory, by sharing the rows that are equal. */
-  static async load(
-    read: (visitor: BackupVisitor) => Promise<BackupContents>,
-    selection: Selection,
-    old?: Rows,
-  ): Promise<Rows> {
+  static async load(read: (visitor: BackupVisitor) => Promise<BackupContents>, selection: Selection): Promise<Rows> {
     const rows = new Rows(selection);
     rows.#contents = await read({
       header({ encoding, time, version }: StateHeader) {
@@ -63,8 +55,7 @@ export class Rows {
       },
       row(id, bytes) {
         if (!selection.keeps(id)) return;
-        const [text, oldText] = [toText(bytes), old && old.#texts.get(id)];
-        rows.#texts.set(id, text === oldText ? oldText : text);
+        rows.#bytes.set(id, bytes);
         rows.#digests.replace(id, undefined, bytes);
       },
     });
@@ -83,15 +74,12 @@ export class Rows {
 
   /** The ids of the selected rows, sorted. */
   ids(): string[] {
-    return [...this.#texts.keys()].filter((id) => this.#selection.selects(id)).sort();
+    return [...this.#bytes.keys()].filter((id) => this.#selection.selects(id)).sort();
   }
 
+  /** The result is valid until the next `apply`. */
   bytesOf(id: string): Uint8Array | undefined {
-    return toBytes(this.#texts.get(id));
-  }
-
-  sizeOf(id: string): number {
-    return this.#texts.get(id)?.length ?? 0;
+    return this.#bytes.get(id);
   }
 
   get(id: string): object | undefined {
@@ -130,13 +118,12 @@ export class Rows {
     const changes: AnyChange[] = [];
     for (const { id, before, after } of updates) {
       const bytes = after && encoding.format.encode(after, 'row');
-      const [oldText, text] = [this.#texts.get(id), bytes && toText(bytes)];
-      if (text === undefined) this.#texts.delete(id);
-      else this.#texts.set(id, text);
-      this.#digests.replace(id, toBytes(oldText), bytes);
+      const oldBytes = this.#bytes.get(id);
+      if (!isSame(oldBytes, bytes) && this.#selection.selects(id)) changes.push(changeOf(id, before, after));
+      this.#digests.replace(id, oldBytes, bytes);
+      this.#bytes.set(id, bytes);
       switched?.written.set(id, encoding);
       switched?.since.add(id);
-      if (text !== oldText && this.#selection.selects(id)) changes.push(changeOf(id, before, after));
     }
     return { call: entry.call, changes };
   }
@@ -164,11 +151,13 @@ export class Rows {
   /** The sorted ids of the selected rows that differ from those in `old`. A custom codec may encode equal rows differently. */
   idsChangedSince(old: Rows): string[] {
     const ids: string[] = [];
-    for (const [id, text] of this.#texts) {
-      if (text === old.#texts.get(id) || !this.#selection.selects(id)) continue;
-      if (!old.#texts.has(id) || !deepEqual(old.get(id), this.get(id))) ids.push(id);
+    for (const id of this.#bytes.keys()) {
+      const oldBytes = old.#bytes.get(id);
+      if (isSame(oldBytes, this.#bytes.get(id)) || !this.#selection.selects(id)) continue;
+      if (oldBytes === undefined || !deepEqual(old.get(id), this.get(id))) ids.push(id);
     }
-    for (const id of old.#texts.keys()) if (!this.#texts.has(id) && this.#selection.selects(id)) ids.push(id);
+    for (const id of old.#bytes.keys())
+      if (this.#bytes.get(id) === undefined && this.#selection.selects(id)) ids.push(id);
     return ids.sort();
   }
 }
