@@ -21,6 +21,8 @@ export interface StepOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The steps of a whole page would live long enough to reach the old generation of the heap. */
+const BATCH_STEPS = 64;
 const FOLLOW_MS = 50;
 /** A tool that copies an archive may finish the files in any order. A follower waits this long before it declares one lost. */
 const COPY_WAIT_MS = 10_000;
@@ -68,8 +70,7 @@ class StepReader {
         // Look first: once the next segment exists, the current one is complete.
         const next = await this.#nextSegment();
         for (let page; reader !== undefined && (page = await this.#read(reader)) !== undefined; after = page.index) {
-          this.#addPage(after, page);
-          yield this.#steps.splice(0);
+          yield* this.#stepsOf(after, page);
           if (this.#options.signal?.aborted) return;
         }
         if (next === undefined && this.#error !== undefined) {
@@ -164,18 +165,19 @@ class StepReader {
     this.#index = index;
   }
 
-  #addPage(after: LogIndex, { entries, index, time }: Page): void {
+  *#stepsOf(after: LogIndex, { entries, index, time }: Page): Generator<Step[], void> {
     for (const entry of decodeRowLog(after, entries)) {
       // A segment begins before its backup, and the archiver repeats the entries of a corrupt one.
       if (entry.index <= this.#index) continue;
       this.#index = entry.index - 1;
       this.#passBackups();
-      this.#steps.push(entry);
+      if (this.#steps.push(entry) >= BATCH_STEPS) yield this.#steps.splice(0);
     }
     if (index < this.#index) return;
     this.#index = index;
     this.#passBackups();
     this.#steps.push({ kind: 'checked', index, time, bytes: entries.length });
+    yield this.#steps.splice(0);
   }
 
   #passBackups(): void {
