@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@raft/core';
@@ -27,6 +28,7 @@ export class ArchiveWriter {
   logBytes = 0;
   readonly #directory: string;
   readonly #keepMs: number;
+  #archiveId: string = randomUUID();
   #number = 0;
   #segment: SegmentWriter | undefined;
   #previous: Header['previous'];
@@ -50,7 +52,8 @@ export class ArchiveWriter {
     if (newest === undefined) return;
     // A process that was killed may not have synced its last page, and the next segment will depend on that page.
     await syncSegment(directory, newest.segment.number);
-    const { clusterUuid, history, pendingBackup } = newest.segment;
+    const { archiveId, clusterUuid, history, pendingBackup } = newest.segment;
+    this.#archiveId = archiveId;
     const { bytes, index, mark, time } = newest.end;
     this.end = { clusterUuid, history, start: { index, time, mark } };
     this.#previous = { index, time, bytes };
@@ -151,6 +154,7 @@ export class ArchiveWriter {
     await this.#closeSegment();
     this.#segment = await SegmentWriter.create(this.#directory, {
       format: 1,
+      archiveId: this.#archiveId,
       ...this.end!,
       previous: this.#previous,
       pendingBackup: this.#pendingBackup,

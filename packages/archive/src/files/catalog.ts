@@ -70,6 +70,10 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
   for (const number of await listNumbers(directory, 'log')) {
     const segment = await readSegment(directory, number);
     if (segment === undefined) continue;
+    if (last !== undefined && last.archiveId !== segment.archiveId)
+      throw new InvalidArgumentError(
+        `${directory} has the files of two archives, and the second begins with ${pathOf(directory, number, 'log')}; give each archive its own directory`,
+      );
     const { backup, history, previous, start, stepBack, switched } = segment;
     const stretch = stretches.at(-1);
     if (last !== undefined && stretch !== undefined) {

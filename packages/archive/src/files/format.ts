@@ -23,6 +23,8 @@ export interface Position {
 
 export interface Header {
   readonly format: 1;
+  /** Random, and the same in all segments. */
+  readonly archiveId: string;
   /** The number of the first segment of this history. The indexes of different histories are unrelated. */
   readonly history: number;
   readonly clusterUuid: string;

@@ -1,4 +1,4 @@
-import { type LogIndex, StorageError } from '@raft/core';
+import { type LogIndex, RaftError, StorageError } from '@raft/core';
 import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
 import { readSegment } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
@@ -42,6 +42,7 @@ export function readSteps(
 class StepReader {
   readonly #directory: string;
   readonly #options: StepOptions;
+  #archiveId: string | undefined;
   #history: number | undefined;
   /** The steps have reached this index, this segment and this backup. */
   #index: LogIndex;
@@ -99,7 +100,10 @@ class StepReader {
 
   /** Resolves with the first later segment that has a valid header. */
   async #nextSegment(): Promise<Segment | undefined> {
-    for (const number of await listNumbers(this.#directory, 'log')) {
+    const numbers = await listNumbers(this.#directory, 'log');
+    // The newest segment never expires.
+    if ((numbers.at(-1) ?? 0) < this.#number) throw this.#replaced();
+    for (const number of numbers) {
       if (number <= this.#number) continue;
       const reader = await SegmentReader.open(this.#directory, number).catch((error: unknown) => this.#fail(error));
       await reader?.close();
@@ -123,6 +127,7 @@ class StepReader {
 
   /** Resolves with false if the segment's backup is still in progress. */
   async #enter(segment: Segment): Promise<boolean> {
+    if (segment.archiveId !== (this.#archiveId ??= segment.archiveId)) throw this.#replaced();
     const backups = this.#options.hasBackups === true ? await this.#backupsFor(segment) : [];
     if (backups === undefined) return false;
     if (segment.history !== this.#history) {
@@ -152,6 +157,13 @@ class StepReader {
       return segment.backup?.number === pendingBackup ? [...backups, segment.backup] : backups;
     }
     return undefined;
+  }
+
+  #replaced(): Error {
+    return new RaftError(
+      'RAFT_HISTORY_GONE',
+      `the archive ${this.#directory} was deleted or replaced while it was being read`,
+    );
   }
 
   #missingBefore({ number }: Segment): Error {
