@@ -17,6 +17,8 @@ export interface Catalog {
   readonly directory: string;
   /** Oldest first, like `ranges`. */
   readonly backups: readonly Backup[];
+  /** A header describes these, but their files are missing or truncated. */
+  readonly lostBackups: readonly Backup[];
   readonly ranges: readonly Range[];
   readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
   readonly newest: { readonly segment: Segment; readonly end: SegmentEnd } | undefined;
@@ -64,7 +66,7 @@ export async function findEnd(directory: string, { number, start }: Segment): Pr
 
 /** `verifiesFrom` is the first segment whose pages are all read. For earlier ones, the right size is enough. */
 export async function readCatalog(directory: string, verifiesFrom: number = Infinity): Promise<Catalog> {
-  const [stretches, backups]: [Stretch[], Backup[]] = [[], []];
+  const [stretches, backups, lostBackups]: [Stretch[], Backup[], Backup[]] = [[], [], []];
   const stepsBack: NonNullable<Header['stepBack']>[] = [];
   let last: Segment | undefined;
   for (const number of await listNumbers(directory, 'log')) {
@@ -92,11 +94,12 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
     if (stepBack !== undefined) stepsBack.push(stepBack);
     if (backup !== undefined && (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes)
       backups.push(backup);
+    else if (backup !== undefined) lostBackups.push(backup);
     last = segment;
   }
   const newest = last && { segment: last, end: await findEnd(directory, last) };
   if (newest !== undefined) stretches.at(-1)!.until = newest.end;
-  return { directory, backups, ranges: rangesOf(backups, stretches), stepsBack, newest };
+  return { directory, backups, lostBackups, ranges: rangesOf(backups, stretches), stepsBack, newest };
 }
 
 function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Range[] {

@@ -105,16 +105,20 @@ export class Feed {
 
   /** Resolves with the backup to start from, or with undefined to start with the early calls. */
   async #start(): Promise<Backup | undefined> {
-    const { backups, ranges } = this.#catalog;
+    const { backups, lostBackups, ranges } = this.#catalog;
     const [resume, since] = [this.#resume, this.#since];
     if (resume !== undefined) {
-      const backup = backups.find(({ id }) => id === (resume.backup || resume.next));
+      const backup =
+        backups.find(({ id }) => id === (resume.backup || resume.next)) ??
+        lostBackups.find(({ id }) => id === resume.backup);
       if (backup === undefined) throw this.#cursorGone();
       this.#backup = backup;
       if (resume.backup === '') return resume.offset > 0 ? backup : this.#startEarly();
       // An earlier backup of the same range leads to the same rows.
-      const range = ranges.find((each) => each.backups.includes(backup))!.backups;
-      for (const start of range.slice(0, range.indexOf(backup) + 1).reverse())
+      const leadsThere = ({ history, number }: Backup): boolean =>
+        history === backup.history && number <= backup.number;
+      const range = ranges.findLast((each) => each.backups.some(leadsThere) && each.until.index >= backup.index);
+      for (const start of range?.backups.filter(leadsThere).reverse() ?? [])
         if (await this.#startFrom(start)) return start;
       throw this.#cursorGone();
     }
