@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Logger, type RaftError, StorageError } from 
 import { checkOptional, checkOptions, checkType, guardLogger } from '@raft/core/internal';
 import type { ClusterClient } from '@raft/service';
 import { lockDirectory } from '@raft/storage-common';
-import { openArchive } from '../files/catalog.js';
+import { findArchive } from '../files/catalog.js';
 import { Archiver } from './archiver.js';
 import { ArchiveWriter } from './writer.js';
 
@@ -50,7 +50,7 @@ export async function archive(client: ClusterClient, directory: string, options:
  */
 export async function acceptCluster(client: ClusterClient, directory: string): Promise<void> {
   checkType('directory', directory, 'string');
-  await openArchive(directory);
+  await findArchive(directory);
   // This does not know the archiver's `keepMs`, so it must delete nothing.
   await run(client, directory, { once: true, keepMs: Infinity, backupEveryMs: Infinity }, true);
 }

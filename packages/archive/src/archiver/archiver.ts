@@ -124,7 +124,7 @@ export class Archiver {
   #historyChanged(): void {
     this.#closeStream();
     // Following a cluster that has restarted empty would make that the latest state, and tell each consumer to delete its rows.
-    if (this.#writer.backups.length > 0 && !this.#settings.acceptsHistory)
+    if (this.#writer.hasHadBackup && !this.#settings.acceptsHistory)
       throw new RaftError(
         'RAFT_HISTORY_CHANGED',
         `cannot continue the archive ${this.#settings.directory}: the cluster is another one, or it was restored, healed, or restarted with older or no data; if it has the right rows, run "raft-client archive accept" or acceptCluster`,

@@ -22,6 +22,8 @@ export class ArchiveWriter {
   end: End | undefined;
   /** Oldest first. */
   backups: Backup[] = [];
+  /** Whether consumers may have rows from this archive, even if its backups are now missing or corrupt. */
+  hasHadBackup = false;
   /** A backup before this index does not tell the rows at the end. Undefined if the archive has a backup that does. */
   needsBackupFrom: number | undefined = 0;
   /** The size of the entries since the last backup. */
@@ -43,10 +45,11 @@ export class ArchiveWriter {
   async open(logger: Logger): Promise<void> {
     const directory = this.#directory;
     const newestBackup = (await readCatalog(directory)).backups.at(-1);
-    const { backups, newest, ranges } = await readCatalog(directory, newestBackup?.number);
+    const { backups, lostBackups, newest, ranges } = await readCatalog(directory, newestBackup?.number);
     const [logs, files] = [await listNumbers(directory, 'log'), await listNumbers(directory, 'backup')];
     this.#number = Math.max(logs.at(-1) ?? 0, files.at(-1) ?? 0);
     this.backups = [...backups];
+    this.hasHadBackup = backups.length + lostBackups.length > 0;
     // These have rows that would otherwise never expire.
     for (const name of await readdir(directory)) if (isPartialBackup(name)) await rm(join(directory, name));
     if (newest === undefined) return;
@@ -128,6 +131,7 @@ export class ArchiveWriter {
     await this.#startSegment({ backup });
     if (backup === undefined) return;
     this.backups.push(backup);
+    this.hasHadBackup = true;
     if (backup.index >= (this.needsBackupFrom ?? 0)) this.needsBackupFrom = undefined;
     await this.#expire();
   }

@@ -123,14 +123,19 @@ function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Ra
   return [...ranges.values()];
 }
 
-/** Like {@link readCatalog}, for readers. The result has at least one backup. */
-export async function openArchive(directory: string): Promise<Catalog> {
+/** Like {@link readCatalog}, but throws unless an archiver has written to the directory. */
+export async function findArchive(directory: string): Promise<Catalog> {
   const catalog = await readCatalog(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
     throw new InvalidArgumentError(`cannot read the archive ${directory}: there is no such directory`);
   });
+  if (catalog.newest !== undefined) return catalog;
+  throw new InvalidArgumentError(`cannot read the archive ${directory}: no archiver has written to this directory`);
+}
+
+/** Like {@link findArchive}, for readers. The result has at least one backup. */
+export async function openArchive(directory: string): Promise<Catalog> {
+  const catalog = await findArchive(directory);
   if (catalog.backups.length > 0) return catalog;
-  throw new InvalidArgumentError(
-    `cannot read the archive ${directory}: ${catalog.newest ? 'it has no complete backup yet' : 'no archiver has written to this directory'}`,
-  );
+  throw new InvalidArgumentError(`cannot read the archive ${directory}: it has no complete backup yet`);
 }
