@@ -1,0 +1,100 @@
+import { createReadStream, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  archive,
+  archiveStatus,
+  type ChangeEvent,
+  type ChangesOptions,
+  readChanges,
+  readRows,
+  writeBackup,
+} from '@raft/archive';
+import { startNode } from '@raft/core';
+import { connect, nodeService } from '@raft/service';
+import { fileStorage } from '@raft/storage-file';
+import { memoryNetwork } from '@raft/transport-memory';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryDirectory } from '../support/cleanup.js';
+import { centsShop } from './archive-shop.mjs';
+import { unpack } from './directories.mjs';
+
+interface Recording {
+  readonly archive: Record<string, string>;
+  readonly data: Record<string, string>;
+  readonly feeds: readonly { readonly selection: ChangesOptions; readonly events: readonly ChangeEvent[] }[];
+}
+
+const recording = JSON.parse(readFileSync(new URL('archive.json', import.meta.url), 'utf8')) as Recording;
+const { events } = recording.feeds[0]!;
+
+function unpacked(files: Record<string, string>): string {
+  const directory = temporaryDirectory();
+  unpack(files, directory);
+  return directory;
+}
+
+async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+async function start(directory: string, backup?: string) {
+  const network = memoryNetwork();
+  const node = await startNode({
+    id: '1',
+    bootstrap: { 1: '1' },
+    storage: fileStorage({ directory }),
+    transport: network.transport,
+    service: nodeService,
+    stateMachine: centsShop,
+    heartbeatIntervalMs: 25,
+    electionTimeoutMs: { min: 50, max: 60 },
+    restoreFrom: backup === undefined ? undefined : () => createReadStream(backup),
+  });
+  const client = connect({ peers: ['1'], connector: network.connector(), stateMachine: centsShop, timeoutMs: 60_000 });
+  onTestFinished(() => (client.close(), node.stop()));
+  return client;
+}
+
+describe('an archive of format 1', () => {
+  test.each(recording.feeds)('yields its events for $selection, and resumes from each stored cursor', async (feed) => {
+    const directory = unpacked(recording.archive);
+    expect(new Set(feed.events.map(({ cause }) => cause)).size).toBe(5);
+    expect(await collect(readChanges(directory, { ...feed.selection, since: 0 }))).toEqual(feed.events);
+    for (const [at, { cursor: after }] of feed.events.entries())
+      expect(await collect(readChanges(directory, { ...feed.selection, after }))).toEqual(feed.events.slice(at + 1));
+    expect((await archiveStatus(directory)).ranges).toHaveLength(3);
+  });
+
+  test('has digests that still match its rows', async () => {
+    const directory = unpacked(recording.archive);
+    const checkpoint = join(
+      directory,
+      readdirSync(directory)
+        .filter((name) => name.endsWith('.backup'))
+        .sort()[1]!,
+    );
+    writeFileSync(checkpoint, readFileSync(checkpoint).fill(0));
+    expect(await collect(readChanges(directory, { since: 0 }))).toEqual(events);
+  });
+
+  test('restores a point between two backups', async () => {
+    const file = join(temporaryDirectory(), 'restored');
+    const { index } = events.find(({ call }) => call?.[0] === 'reprice')!;
+    await writeBackup(unpacked(recording.archive), file, { at: index });
+    const client = await start(temporaryDirectory(), file);
+    await expect.poll(() => collect(readRows(client))).toMatchObject([{ key: 'a', row: { price: 200 } }]);
+  });
+
+  test('continues with its cluster, without a gap', async () => {
+    const directory = unpacked(recording.archive);
+    const client = await start(unpacked(recording.data));
+    await client.propose(['reprice', 'a', 300]);
+    await archive(client, directory, { once: true, keepMs: Infinity, backupEveryMs: 0 });
+    expect(await collect(readChanges(directory, { after: events.at(-1)!.cursor }))).toMatchObject([
+      { cause: 'call', changes: [{ before: { price: 250 }, after: { price: 300 } }] },
+      { cause: 'checkpoint' },
+    ]);
+  });
+});
