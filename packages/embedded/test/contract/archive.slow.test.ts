@@ -1,0 +1,102 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { archive, readChanges, readRows, writeBackup } from '@raft/archive';
+import { type Cluster, connectCluster, joinCluster } from '@raft/embedded';
+import { describe, expect, it } from 'vitest';
+import { knowsCommit } from '../../../../scripts/earlier.mjs';
+import { memoryDirectory } from '../../../../tests/support/memory-directory.js';
+import { freeBasePort } from '../../../../tests/support/ports.js';
+import { importRelease, modes } from './modes.js';
+import { invalid, take, text } from './support.js';
+
+const stateMachine = new URL('counter-machine.mjs?rows', import.meta.url);
+const once = { once: true };
+const lastWithoutLog = '73de5d2c';
+
+const countsOf = async (directory: string): Promise<unknown[]> =>
+  (await take(readChanges(directory))).map(({ cause, changes }) => [cause, changes[0]?.after?.['count']]);
+
+async function soleOptions(): Promise<Parameters<typeof joinCluster>[0]> {
+  const peers = { 1: `127.0.0.1:${await freeBasePort()}` };
+  const timing = { electionTimeoutMs: { min: 200, max: 250 } };
+  return {
+    id: '1',
+    peers,
+    directory: memoryDirectory(),
+    clusterToken: 'a-cluster-token-for-tests',
+    stateMachine,
+    logger() {},
+    ...timing,
+  };
+}
+
+// The previous release may be unable to serve its log.
+const applicable = modes({ alone: 'shared, thread' }).filter(({ isMixed, hasRows }) => !isMixed && !hasRows);
+
+describe.each(applicable)('$name', ({ start }) => {
+  it('archives the rows through cluster.kv, without old values of the key-value store', async () => {
+    await using cluster = await start({ stateMachine });
+    const { a, b, c } = cluster;
+    const directory = memoryDirectory();
+    const overwrite = async (): Promise<void> => {
+      for (const value of ['an old secret', 'current']) await a.kv.set('key', value);
+      await a.app.propose(['add']);
+    };
+    await overwrite();
+    await archive(a.kv, directory, once);
+    await overwrite();
+    await archive(b.kv, directory, once);
+    await overwrite();
+    // The archiver now has to ask a follower.
+    await cluster.lead(c);
+    const { node } = c.member as Cluster;
+    node.configure({ retainedEntries: 0 });
+    const { index } = await node.snapshot();
+    await expect.poll(() => node.status().firstIndex).toBe(index + 1);
+    await archive(a.kv, directory, once);
+
+    expect(await countsOf(directory)).toEqual([
+      ['initial', 1],
+      ['call', 2],
+      ['call', 3],
+    ]);
+    const files = readdirSync(directory).filter((name) => /^\d/.test(name));
+    expect(files.filter((name) => readFileSync(join(directory, name)).includes('an old secret'))).toEqual([]);
+  });
+});
+
+it('restores rows that are newer than the keys only with acceptOlderKeys', async () => {
+  const [directory, file] = [memoryDirectory(), join(memoryDirectory(), 'restored')];
+  {
+    await using cluster = await joinCluster(await soleOptions());
+    await cluster.kv.set('key', 'before');
+    await cluster.app.propose(['add']);
+    await archive(cluster.kv, directory, once);
+    await cluster.kv.set('key', 'after');
+    await cluster.app.propose(['add']);
+    await archive(cluster.kv, directory, once);
+  }
+  const { index, time } = (await take(readChanges(directory)))[0]!;
+  await expect(writeBackup(directory, file)).rejects.toMatchObject({
+    ...invalid,
+    message: expect.stringContaining('acceptOlderKeys'),
+  });
+  expect(await writeBackup(directory, file, { at: index })).toMatchObject({ index, keysTime: time });
+  expect(await writeBackup(directory, file, { acceptOlderKeys: true })).toMatchObject({ keysTime: time });
+  await using restored = await joinCluster({ ...(await soleOptions()), restoreFrom: file });
+  expect(await restored.app.propose(['add'])).toBe(3);
+  expect(text((await restored.kv.get('key'))?.value)).toBe('before');
+});
+
+// A shallow clone lacks the commit.
+it.skipIf(!knowsCommit(lastWithoutLog))('tells the archiver that an older server must be upgraded', async () => {
+  const [earlier, options] = [await importRelease(lastWithoutLog), await soleOptions()];
+  const token = 'a-client-token-for-tests';
+  await using cluster = await earlier.joinCluster({ ...options, clientTokens: { admin: token } });
+  await cluster.app.propose(['add']);
+  await using client = await connectCluster({ peers: options!.peers!, token, logger() {} });
+  await expect(archive(client.kv, memoryDirectory(), once)).rejects.toMatchObject({
+    message: expect.stringMatching(/upgrade/i),
+  });
+  expect(await take(readRows(client.kv))).toEqual([{ table: 'counters', key: 'one', row: { count: 1 } }]);
+});
