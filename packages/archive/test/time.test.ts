@@ -37,6 +37,31 @@ describe('expiry', () => {
     await world.backUp();
     expect((await world.feed())[0]).toBe('initial a:->1');
   });
+
+  test('deletes nothing because of a backup that was taken while all clocks were a month behind', async () => {
+    const world = await archivedWorld();
+    const setAhead = skewLocalClock();
+    for (const [price, days] of [
+      [2, -30],
+      [3, 0],
+    ] as const) {
+      setAhead((world.aheadMs = days * DAY_MS));
+      await world.call('put', 'a', price);
+      await world.backUp();
+    }
+    expect((await world.feed())[0]).toBe('initial a:->1');
+  });
+
+  test('is not blocked by a backup that was taken while all clocks were a year ahead', async () => {
+    const world = await archivedWorld();
+    const setAhead = skewLocalClock();
+    for (const day of [365, 1, 9]) {
+      setAhead((world.aheadMs = day * DAY_MS));
+      await world.call('put', 'a', day);
+      await world.backUp({ keepMs: day === 365 ? Infinity : undefined });
+    }
+    expect(world.files('backup')).toHaveLength(2);
+  });
 });
 
 describe("the log's time", () => {

@@ -143,9 +143,13 @@ export class ArchiveWriter {
   /** Deletes what precedes the newest backup that is older than `keepMs`, by both the log's time and this machine's clock. */
   async #expire(): Promise<void> {
     const [directory, keepMs, { time }] = [this.#directory, this.#keepMs, this.end!.start];
-    const oldest = this.backups.findLast(
-      (backup) => keepMs === 0 || Math.min(time - backup.time, Date.now() - backup.savedAt) >= keepMs,
-    );
+    const ageOf = (backup: Backup): number => Math.min(time - backup.time, Date.now() - backup.savedAt);
+    let oldest: Backup | undefined;
+    for (const backup of this.backups) {
+      if (keepMs === 0 || ageOf(backup) >= keepMs) oldest = backup;
+      // A later backup looks older only if the clocks were behind. One from the future must not block expiry.
+      else if (ageOf(backup) >= 0) break;
+    }
     if (oldest === undefined) return;
     // Backups go first, so that a crash leaves none without its log.
     for (const kind of ['backup', 'log'] as const)
