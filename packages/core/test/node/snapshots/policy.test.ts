@@ -33,6 +33,7 @@ const idle: SnapshotFacts = {
 /** The limit on the rate allows the next early snapshot 128 s after the last. */
 const tables = { hasTables: true, stateBytes: 128e6, stored: { ...full, pauseMs: 0 }, notBefore: 128_000 };
 const busy = { ...tables, newEntries: 125_000 };
+const stoppingRows = { isStopping: true, logsRows: true, options: { ...options, isTakenAtStop: true } };
 const due = (reason: string, kind = 'full', compacts = true) => ({ reason, kind, compacts });
 
 test.each<[string, Partial<SnapshotFacts>, unknown]>([
@@ -64,6 +65,9 @@ test.each<[string, Partial<SnapshotFacts>, unknown]>([
   ['a stop', { isStopping: true, logEntries: 100_000 }, undefined],
   ['a stop before a slow replay', { isStopping: true, newEntries: 10_000 }, due('stop', 'full', false)],
   ['a stop of a definition', { isStopping: true, options: { ...options, isTakenAtStop: true } }, due('stop')],
+  ['a stop with rows', { ...stoppingRows, logEntries: 99_999 }, { ...due('stop', 'full', false), isRequired: true }],
+  ['one that has interrupted a snapshot at the threshold', { ...stoppingRows, logEntries: 100_000 }, due('stop')],
+  ['one with rows and a full disk', { ...stoppingRows, logEntries: 10_001, isDiskFull: true }, due('stop')],
 ])('decides on %s', (_, facts, decision) => {
   expect(nextSnapshot({ ...idle, ...facts }, NOW)).toEqual(decision);
 });

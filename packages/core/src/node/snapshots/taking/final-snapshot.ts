@@ -5,6 +5,7 @@ import { describeThrown } from '../../../util/thrown.js';
 import type { SnapshotsHost } from '../host.js';
 import { Mutex } from '../mutex.js';
 import { canCapture, capture } from './capture.js';
+import { isEarly } from './policy.js';
 import type { SnapshotPlan } from './policy.js';
 import { logTaken, writeSnapshot } from './write.js';
 
@@ -31,7 +32,7 @@ function lockWriter(member: object): Promise<() => void> {
 export async function storeFinalSnapshot(host: SnapshotsHost, plan: SnapshotPlan): Promise<SnapshotMeta | undefined> {
   const { applier, clock, logger } = host;
   // An early snapshot is optional, so skipping it needs no warning.
-  if ((applier.isMidBatch && !plan.compacts) || !canCapture(host, plan)) return undefined;
+  if ((applier.isMidBatch && isEarly(plan)) || !canCapture(host, plan)) return undefined;
   const limit = new AbortController();
   const timer = clock.setTimer(clock.now() + MAX_WAIT_MS, () =>
     limit.abort(new TimeoutError(`it took longer than ${MAX_WAIT_MS / 1000} s`)),
@@ -60,7 +61,7 @@ export async function storeFinalSnapshot(host: SnapshotsHost, plan: SnapshotPlan
   }
 }
 
-/** A node that always restarts before it reaches a snapshot threshold has no other chance to compact its log. */
+/** A node that never runs long enough to finish another snapshot has no other chance to compact its log. */
 async function compact({ clock, logger, raft, storage }: SnapshotsHost, meta: SnapshotMeta): Promise<void> {
   raft.snapshotTaken(meta, clock.now());
   try {
