@@ -1,4 +1,6 @@
-// A sample application for testing installed packages: three nodes each increment a counter, then each reads it.
+// Sample applications for testing installed packages.
+import { readFileSync } from 'node:fs';
+
 /** @type {Record<string, string>} */
 const make = {
   'storage-memory': '() => storage.memoryStorage()',
@@ -10,7 +12,7 @@ const make = {
 };
 
 /**
- * Returns source code that prints `3 3 3`. It imports packages from `scope` and uses three ports starting at `basePort`.
+ * Returns source code that increments a counter on three nodes, and prints `3 3 3`. It imports packages from `scope` and uses three ports starting at `basePort`.
  * @param {string} storage
  * @param {string} transport
  * @param {number} basePort
@@ -38,3 +40,7 @@ for (const node of nodes) await node.propose(['add', 1], options);
 console.log(...(await Promise.all(nodes.map((node) => node.read(['total'], options)))));
 await Promise.all(nodes.map((node) => node.stop()));
 `;
+
+/** Returns source code that uses an archive, and prints `100 1 100`. It imports packages from `scope`, and its argument is a free port. */
+export const archiveProgram = (scope = '@raft') =>
+  readFileSync(new URL('../tests/platforms/project/archive.mjs', import.meta.url), 'utf8').replaceAll('@raft', scope);

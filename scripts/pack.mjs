@@ -25,6 +25,9 @@ for (const [what, use] of Object.entries({
   'Your state machine with storage, transports and tests': guide.map((name) => `@raft/${name}`),
   'Locks and leader-only jobs inside your application': ['@raft/embedded'],
   'Sessions, rate limits and a cache for a web application': ['@raft/embedded', '@raft/adapters'],
+  'Your state machine with a change feed and point-in-time restores': ['archive', 'storage-file', 'transport-tcp'].map(
+    (name) => `@raft/${name}`,
+  ),
   'The raft-cluster, raft-server and raft-client commands': ['raft-server', 'raft-client'],
   'Your state machine with a remote client and the monitor': [
     'service',

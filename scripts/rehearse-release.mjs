@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { counterProgram } from './counter.mjs';
+import { archiveProgram, counterProgram } from './counter.mjs';
 import { environment, packages as published, root } from './packages.mjs';
 import { freeBasePort } from './ports.mjs';
 
@@ -43,6 +43,7 @@ try {
   ])
     await useLibrary(name, storage, transport);
   useAdapters();
+  await useArchive();
   await usePrevious(first);
   await usePrograms('raft-server, raft-client', emptyFolder('programs', ['raft-server', 'raft-client']));
   await runByName();
@@ -164,6 +165,13 @@ function useAdapters() {
     console.log(String(totalHits));
     await cluster.close();`;
   expectOutput('@raft/adapters', run(directory, 'node', '--input-type=module', '-e', program), '1');
+}
+
+async function useArchive() {
+  const names = ['archive', 'core', 'service', 'storage-file', 'transport-tcp'].map((name) => `@raft/${name}`);
+  const directory = emptyFolder('archive', names);
+  writeFileSync(join(directory, 'archive.js'), archiveProgram());
+  expectOutput('@raft/archive', run(directory, 'node', 'archive.js', String(await freeBasePort())), '100 1 100');
 }
 
 /**

@@ -4,7 +4,7 @@ import { execSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { counterProgram } from '../counter.mjs';
+import { archiveProgram, counterProgram } from '../counter.mjs';
 import { root } from '../packages.mjs';
 import { freeBasePort } from '../ports.mjs';
 
@@ -44,6 +44,12 @@ export async function testInstalls(directory, env) {
     assert.equal(shell(cwd, 'rm -rf data && node counter.mjs'), '3 3 3\n');
   };
 
+  /** @type {(cwd: string, scope: string) => Promise<void>} */
+  const useArchive = async (cwd, scope) => {
+    writeFileSync(join(cwd, 'archive.mjs'), archiveProgram(scope));
+    assert.equal(shell(cwd, `node archive.mjs ${await freeBasePort()}`), '100 1 100\n');
+  };
+
   /** @type {(cwd: string, bin?: string, start?: string) => Promise<void>} */
   const useCommands = async (
     cwd,
@@ -65,6 +71,7 @@ export async function testInstalls(directory, env) {
   assert.ok(readme.includes(gitInstall), 'README.md has a different command to install from Git');
   const fromGit = install('from-git', gitInstall);
   await useLibrary(fromGit, 'raft-for-typescript');
+  await useArchive(fromGit, 'raft-for-typescript');
   shell(fromGit, block(installing, 'npm ci'));
   await useCommands(fromGit);
 
@@ -86,6 +93,7 @@ export async function testInstalls(directory, env) {
   const installTarball = (name) =>
     install(name, new RegExp(`^npm install .*/${name}-.*`, 'm').exec(printed)?.[0] ?? assert.fail(printed));
   await useLibrary(installTarball('raft-storage-level'), '@raft');
+  await useArchive(installTarball('raft-archive'), '@raft');
   await useCommands(installTarball('raft-server'));
 }
 

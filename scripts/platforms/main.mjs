@@ -1,10 +1,12 @@
 // `pnpm test:platforms` installs each platform outside the workspace, and tests the packed packages on it.
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { environment, packages, packAll, root, tarballName } from '../packages.mjs';
+import { freeBasePort } from '../ports.mjs';
 import { testInstalls } from './installs.mjs';
 import { runScenario } from './scenario.mjs';
 
@@ -23,6 +25,7 @@ const versions = {
 const windowsNode = '22.22.2';
 /** On Node.js 24, Jest can require ES modules. npm 12 also supports this version. */
 const node24 = '24.16.0';
+const newestNode = '26.10.0';
 
 const env = {
   ...environment,
@@ -38,6 +41,19 @@ class Skip extends Error {}
 
 /** @type {Record<string, (cwd: string) => void | Promise<void>>} */
 const platforms = {
+  async archive(cwd) {
+    install(cwd, ['bun']);
+    for (const runtime of [
+      process.execPath,
+      join(cwd, 'node_modules/.bin/bun'),
+      join(installNode(newestNode), 'bin/node'),
+    ]) {
+      run(cwd, [runtime, '--version']);
+      const args = ['archive.mjs', String(await freeBasePort())];
+      assert.equal(execFileSync(runtime, args, { cwd, env, encoding: 'utf8', timeout: 300_000 }), '100 1 100\n');
+    }
+  },
+
   bun: (cwd) => testRuntime(cwd, 'Bun', ['bun']),
   deno: (cwd) => testRuntime(cwd, 'Deno', ['deno', 'run', '--allow-all']),
 
@@ -229,8 +245,9 @@ const usage = `Usage: pnpm test:platforms [--directory DIR] [--fail-on-skip] [NA
   --directory DIR  install in DIR, which must be outside the repository, and keep it for the next run
   --fail-on-skip   fail if this machine cannot install a platform
 
+archive runs @raft/archive on this Node.js, Bun and Node.js ${newestNode}.
 npm10 and npm12 run the documented install commands on a clone of the last commit.
-jest-node24, npm10, npm12 and wine need micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
+archive, jest-node24, npm10, npm12 and wine need micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { directory: { type: 'string' }, 'fail-on-skip': { type: 'boolean' }, help: { type: 'boolean' } },

@@ -12,7 +12,7 @@ const order = [
   /kv/,
   /embedded/,
   /storage-(?!common)|transport/,
-  /adapters|etcd|monitor|testkit/,
+  /adapters|archive|etcd|monitor|testkit/,
   /net$/,
   /./,
 ];

@@ -29,7 +29,16 @@ test('the repository works as a single package, with its libraries and commands,
     exports: Record<string, unknown>;
   };
   const named = Object.keys(manifest.exports).filter((path) => path !== './*' && path !== './testkit/vitest');
-  const libraries = ['core', 'kv', 'proto', 'storage-file', 'storage-level', 'transport-grpc', 'transport-tcp'];
+  const libraries = [
+    'archive',
+    'core',
+    'kv',
+    'proto',
+    'storage-file',
+    'storage-level',
+    'transport-grpc',
+    'transport-tcp',
+  ];
   const paths = [...named, ...libraries.map((name) => `./${name}`)].filter((path) => path !== './package.json');
   // Importing the package by its own name resolves it as users would. All subpaths share one copy of the core.
   const specifiers = paths.map((path) => join('raft-for-typescript', path));
