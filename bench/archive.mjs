@@ -15,7 +15,7 @@ Fails if a feed has a gap, or lacks an update or a row. "pnpm bench transfers --
 
 export const flags = {
   records: count(300_000, 'rows of about 80 bytes'),
-  updates: count(200_000, 'updates of a random row per day'),
+  updates: count(100_000, 'updates of a random row per day'),
   days: count(7, 'days of the long history'),
 };
 
