@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineObjects, defineStateMachine, table } from '../../src/index.js';
 import type { StateMachine } from '../../src/index.js';
+import { internalsOf } from '../../src/node/internals.js';
 import { watch } from '../node/support/outcome.js';
 import { startTickets, v0, v2 } from '../node/support/tickets.js';
 import type { Tickets } from '../node/support/tickets.js';
@@ -188,6 +189,20 @@ describe('while a new index is being built', () => {
     await switchTo(2);
     return durations;
   }
+
+  test('browsing that index waits for it, within its timeout, and other browsing does not', async () => {
+    await startBuild();
+    const browse = (index: string, timeoutMs?: number) =>
+      internalsOf(t.node('1'))!.readTables(
+        { table: 'a', index, run: (browser) => keysOf(browser!.list('a', { index, limit: 2 })) },
+        { timeoutMs },
+      );
+    const waiting = browse('slow');
+    const [outcome, hurried, other] = [watch(waiting), watch(browse('slow', 100)), watch(browse('n'))];
+    while (hurried.end === 'hanging') await t.clock.turn();
+    expect([outcome.end, hurried.end, other.end]).toEqual(['hanging', 'RAFT_TIMEOUT', 'done']);
+    expect(await t.run(waiting)).toEqual(['199', '198']);
+  });
 
   test('only the calls that need it wait, and none blocks the event loop', async () => {
     const durations = await startBuild();

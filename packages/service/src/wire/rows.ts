@@ -1,7 +1,36 @@
-/** The `range` of a RowsRequest. */
-export interface RowRange {
-  readonly from?: string | undefined;
-  readonly index?: string | undefined;
-  readonly match?: readonly unknown[] | undefined;
-  readonly after?: string | undefined;
+import type { ListOptions } from '@raft/core';
+import type { TableInfo } from '@raft/core/internal';
+
+// A RowsRequest and a RowsResponse are JSON, because a key can contain half a surrogate pair, which a protobuf string cannot hold.
+
+/** Asks for a page of `table` as `list` would return it, or without `table`, for the tables. */
+export interface RowsQuery extends Partial<ListOptions<string | undefined, readonly unknown[] | undefined, string>> {
+  readonly table?: string | undefined;
+}
+
+export interface TableList {
+  readonly tables: readonly TableInfo[];
+}
+
+export const MAX_PAGE_ROWS = 1000;
+
+/** The range that contains only this key. */
+export const rangeOfKey = (key: string): Pick<RowsQuery, 'from' | 'before'> => ({ from: key, before: `${key}\0` });
+
+/** For display. A `Map` or `Set` becomes an array, bytes become base64, and a bigint or a non-finite number becomes a string. */
+export function toPlainJson(value: unknown): string {
+  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, each: unknown) {
+    // `each` is the result of `toJSON`, which a `Buffer` has.
+    const original = this[key];
+    if (original instanceof Uint8Array) return toBase64(original);
+    if (each instanceof Map || each instanceof Set) return [...each];
+    return typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? String(each) : each;
+  });
+}
+
+/** This package also runs in browsers, which have no `Buffer`. */
+function toBase64(bytes: Uint8Array): string {
+  let binary = '';
+  for (let at = 0; at < bytes.length; at += 8192) binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
+  return btoa(binary);
 }

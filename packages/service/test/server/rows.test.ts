@@ -1,0 +1,85 @@
+import { defineStateMachine, defineTables, startNode, table } from '@raft/core';
+import type { Page, StateMachine } from '@raft/core';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { expect, it, onTestFinished } from 'vitest';
+import { skipStalls } from '../../../../tests/support/stall-free-clock.js';
+import { browse } from '../../src/server/rows-route.js';
+import type { RowsQuery } from '../../src/wire/rows.js';
+
+skipStalls();
+
+const patient = { timeoutMs: 60_000 };
+
+const notesOf = (names: readonly string[]) =>
+  defineTables({
+    version: 1,
+    replicate: 'rows',
+    tables: Object.fromEntries(names.map((name) => [name, table<object>()])),
+    commands: {
+      fill(db, name: string, count: number, length: number) {
+        for (let n = 0; n < count; n++) db[name]!.set(`${n}`, { text: 'x'.repeat(length) });
+      },
+    },
+    queries: {},
+  });
+
+async function start(stateMachine: object, storage = memoryStorage()) {
+  const node = await startNode({
+    id: '1',
+    bootstrap: { 1: '1' },
+    transport: memoryNetwork().transport,
+    storage,
+    stateMachine: stateMachine as StateMachine,
+    electionTimeoutMs: { min: 100, max: 200 },
+    heartbeatIntervalMs: 20,
+    logger() {},
+  });
+  onTestFinished(() => node.stop());
+  return { node, fill: (...args: unknown[]) => node.propose(['fill', ...args] as never, patient) };
+}
+
+it('ends a page at 1,000 rows, or after the row that makes it large', async () => {
+  const { node, fill } = await start(notesOf(['small', 'large']));
+  await fill('small', 1001, 1);
+  await fill('large', 8, 100_000);
+  for (const [name, count] of Object.entries({ small: 1000, large: 3 })) {
+    const { items, next } = JSON.parse(await browse(node, { table: name }, patient)) as Page<unknown>;
+    expect([items.length, typeof next]).toEqual([count, 'string']);
+  }
+});
+
+it.each([
+  [null, 'rows request'],
+  [{ table: 1 }, 'table'],
+  [{ table: 'notes', limit: 1001 }, 'limit'],
+  [{ table: 'notes', index: { toString: 1 } }, 'index'],
+  [{ table: 'notes', after: 'x' }, 'invalid after'],
+  // Ignoring a newer client's filter would return rows that do not match it.
+  [{ table: 'notes', where: 'x' }, 'unknown option where'],
+])('rejects the request %j', async (query, message) => {
+  const { node, fill } = await start(notesOf(['notes']));
+  await fill('notes', 1, 1);
+  await expect(browse(node, query as RowsQuery, patient)).rejects.toMatchObject({
+    code: 'RAFT_INVALID_ARGUMENT',
+    message: expect.stringContaining(message),
+  });
+});
+
+it('names a table that only another release defines, and says how to read it', async () => {
+  const storage = memoryStorage();
+  const newer = await start(notesOf(['notes', 'coupons']), storage);
+  await newer.fill('coupons', 2, 1);
+  await newer.node.stop();
+  const { node } = await start(notesOf(['notes']), storage);
+  expect(JSON.parse(await browse(node, {}, patient)).tables).toEqual([
+    { name: 'notes', rows: 0, indexes: [] },
+    { name: 'coupons', rows: 2, indexes: [], isUnknown: true },
+  ]);
+  await expect(browse(node, { table: 'coupons' }, patient)).rejects.toThrow('rows --all');
+});
+
+it('rejects a state machine without tables', async () => {
+  const { node } = await start(defineStateMachine({ initial: {}, commands: {}, queries: {} }));
+  await expect(browse(node, {}, patient)).rejects.toThrow('does not use defineTables');
+});
