@@ -20,6 +20,7 @@ async function serve() {
     status: async () => ({}) as StatusReport,
     notReady: async () => undefined,
     metrics: async () => '',
+    rows: async () => ({ json: '' }),
     report: () => ({ clusterId: String(++seen.reports), nodes: [] }),
     release: () => void seen.releases++,
   };

@@ -37,6 +37,7 @@ async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: 
     notReady: async () => notReady,
     metrics: async () => 'raft_term 3\n',
     report: () => ({ clusterId: 'c', nodes: [] }),
+    rows: async () => ({ json: '' }),
     release() {},
   };
   return listen(createHandler(source, { version: '1.2.3', ...options }));

@@ -1,9 +1,16 @@
 import type { JSX } from 'preact';
+import { routeUrl } from './feed.js';
 import type { AppReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
+interface Props {
+  readonly app: AppReport;
+  readonly showsRows: boolean;
+  readonly words: LiveWords;
+}
+
 /** Shows the application's version, what it replicates, its failing alarms, and the row count of each table. */
-export function Application({ app, words }: { readonly app: AppReport; readonly words: LiveWords }): JSX.Element {
+export function Application({ app, showsRows, words }: Props): JSX.Element {
   const { active, latest, replicate, failingAlarms = 0, tables } = app;
   return (
     <section class="application" aria-label={words.application}>
@@ -24,6 +31,7 @@ export function Application({ app, words }: { readonly app: AppReport; readonly 
               <Fact key={name} name={name} value={words.count(rows)} />
             ))}
           </dl>
+          {showsRows && <a href={routeUrl('rows')}>{words.browseRows}</a>}
         </div>
       )}
     </section>

@@ -77,7 +77,7 @@ export function Live(): JSX.Element {
       <Connection feed={feed} words={words} />
       <main>
         {health !== undefined && <Health {...health} words={words} />}
-        {report?.app && <Application app={report.app} words={words} />}
+        {report?.app && <Application app={report.app} showsRows={report.showsRows === true} words={words} />}
         {report?.costliest && (
           <Costs calls={report.costliest} logsRows={report.app?.replicate === 'rows'} words={words} />
         )}

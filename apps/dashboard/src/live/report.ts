@@ -19,6 +19,8 @@ export interface LiveReport {
   readonly heap?: { readonly liveBytes: number; readonly limitBytes: number; readonly isHigh: boolean };
   /** Present if the nodes run the key-value store. */
   readonly store?: StoreOverview;
+  /** Present if the server has the `rows` page. */
+  readonly showsRows?: true;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;

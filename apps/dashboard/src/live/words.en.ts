@@ -67,6 +67,7 @@ export const words = {
   pendingVersion: 'pending version',
   failingAlarms: 'failing alarms',
   rowsPerTable: 'Rows per table',
+  browseRows: 'Browse the rows',
   costliest: 'Costliest commands and queries',
   costColumns: ['Name', 'Runs', 'Total time', 'Average'],
   callKinds: { command: 'command', query: 'query' },

@@ -65,6 +65,7 @@ export const words: LiveWords = {
   pendingVersion: '待切换版本',
   failingAlarms: '失败的定时器',
   rowsPerTable: '各表行数',
+  browseRows: '浏览各表的行',
   costliest: '耗时最多的命令和查询',
   costColumns: ['名称', '执行次数', '总耗时', '平均耗时'],
   callKinds: { command: '命令', query: '查询' },

@@ -40,6 +40,8 @@ export interface LiveReport {
   readonly heap?: HeapUsage | undefined;
   /** See `Instruments.machineOverview`. */
   readonly store?: object | undefined;
+  /** Present if the monitor serves `/rows`. */
+  readonly showsRows?: true;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
 }
