@@ -1,14 +1,19 @@
+import type { BackupInfo } from '@raft/core';
 import { BackupCheck, escapeControls } from '@raft/core/internal';
 import type { CommonOptions } from '../flags/options.js';
 import { chunksOf } from '../input/file.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
-/** Verifies all checksums of a backup, and describes it. */
-export async function inspectBackup(file: string, options: Pick<CommonOptions, 'output'>): Promise<Result> {
+/** Verifies all checksums of a backup. */
+export async function describeBackup(file: string): Promise<BackupInfo> {
   const check = new BackupCheck();
   for await (const chunk of chunksOf(file, file === '-' ? 'stdin' : file, {})) check.add(chunk);
-  const info = check.describe();
+  return check.describe();
+}
+
+export async function inspectBackup(file: string, options: Pick<CommonOptions, 'output'>): Promise<Result> {
+  const info = await describeBackup(file);
   const { index, bytes, time = null, clusterId = null, clusterUuid = null, groupId = null, nodeId = null } = info;
   const { commands = null, tables, stale = false } = info;
   const rows = Object.entries({

@@ -5,7 +5,6 @@ import { jobs, removeJob, runJob } from './jobs.js';
 import { compareAndSet, expire, get, increment, remove, set, ttl } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
-import { lock } from './lock.js';
 import type { LockContext } from './lock.js';
 import { locks } from './locks.js';
 import type { Connection } from '../connection/connections.js';
@@ -13,12 +12,13 @@ import type { CommonOptions } from '../flags/options.js';
 import type { ServerRequest } from '../flags/request.js';
 import type { Result } from '../output/result.js';
 import { query } from './query.js';
-import { transaction } from './transaction.js';
 import { watch } from './watch.js';
 import type { StreamContext } from './watch.js';
 
 export interface CommandContext extends StreamContext, LockContext {
   readonly stdout: (output: string | Uint8Array) => void | Promise<void>;
+  stderr(line: string): void;
+  readonly isPrompt?: boolean;
   /** Prints a human-readable notice to stderr. */
   note(text: string): void;
   /** Like `note`, but also reported with JSON output. */
@@ -29,7 +29,7 @@ export interface CommandContext extends StreamContext, LockContext {
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(
   request: ServerRequest,
-  { client, app }: Connection,
+  { client, app, attempts }: Connection,
   options: CommonOptions,
   context: CommandContext,
 ): Promise<Result> {
@@ -47,11 +47,11 @@ export async function execute(
     case 'increment':
       return increment(request, client, options);
     case 'transaction':
-      return transaction(request.file, client, options, context.warn);
+      return (await import('./transaction.js')).transaction(request.file, client, options, context.warn);
     case 'lease':
       return lease(request, client, options, context.note);
     case 'lock':
-      return lock(request, client, context);
+      return (await import('./lock.js')).lock(request, client, context);
     case 'locks':
       return locks(client, options);
     case 'jobs':
@@ -67,6 +67,16 @@ export async function execute(
       return watch(request, client, options, context);
     case 'query':
       return query(request, app(), options);
+    case 'tables':
+      return (await import('../rows/index.js')).listTables(client, options);
+    case 'rows':
+      return (await import('../rows/index.js')).listRows(request, client, context);
+    case 'export-rows':
+      return (await import('../rows/index.js')).exportRows(request, client, context);
+    case 'archive-run':
+      return (await import('../rows/index.js')).runArchiver(request, { client, attempts }, options, context);
+    case 'archive-accept':
+      return (await import('../rows/index.js')).accept(request, client, options);
     case 'backup':
       return (await import('../backup/save.js')).writeBackup(request, client, options, context);
     case 'export': {

@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
 import { RaftError, structuredCodec } from '@raft/core';
 import { startCommand } from '@raft/cli/internal';
+import { toPlainJson } from '@raft/service/internal';
 import type { AppClient, Connection } from '../connection/connections.js';
-import { toBase64 } from '../encoding.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
@@ -47,12 +47,7 @@ function toText(result: unknown): string {
 
 function toJson(result: unknown): string {
   try {
-    return JSON.stringify({ result }, (_key, value: unknown) => {
-      if (value instanceof Map || value instanceof Set) return [...value];
-      if (value instanceof Uint8Array) return toBase64(value);
-      const isNonFinite = typeof value === 'number' && !Number.isFinite(value);
-      return isNonFinite || typeof value === 'bigint' ? String(value) : value;
-    });
+    return toPlainJson({ result });
   } catch {
     throw new NotDoneError(
       'cannot print the result as JSON: it is circular or too deeply nested; use --output text',

@@ -1,3 +1,4 @@
+import { UsageError } from '@raft/cli';
 import type { NamedFile, TlsFileNames } from '@raft/cli';
 import { choice, custom, duration, readTlsFiles, text, tlsFileFlags, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
@@ -62,4 +63,10 @@ export function readCommon(line: CommandLine): GivenOptions {
     certificates: line.get(tls) ? (readTlsFiles(line, []) ?? {}) : readTlsFiles(line, ['ca']),
     tokenFile: line.file(tokenFile),
   };
+}
+
+/** For a command whose keys are text. A variable is ignored, because it is meant for the key-value commands. */
+export function rejectBase64(line: CommandLine): void {
+  if (line.hasArgument(format.encoding) && line.get(format.encoding) === 'base64')
+    throw new UsageError(`${line.command} does not accept --encoding base64: the keys of rows are text`);
 }

@@ -11,7 +11,7 @@ export const exitCodes = {
   /** The outcome is unknown. */
   unknown: 3,
   keyNotFound: 4,
-  /** A watch cannot continue without a gap. */
+  /** A watch cannot continue without a gap, or an archive lacks a point or a cursor. */
   historyGone: 5,
   /** The result could not be written to stdout. A change may still have taken effect. */
   output: 6,

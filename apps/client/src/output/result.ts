@@ -7,6 +7,9 @@ export interface Result {
   readonly exitCode: number;
 }
 
+/** The result of a command that has already printed everything. */
+export const noOutput: Result = { output: '', exitCode: exitCodes.done };
+
 export function result(
   { output }: Pick<CommonOptions, 'output'>,
   text: string | Uint8Array,
