@@ -40,7 +40,8 @@ it('prints the history of a row, and its state at a point, without a server', as
   const row = { table: 'notes', key: 'k', row: { n: 2 } };
   expect(linesOf(await run(`rows --archive ${directory} --at ${at}`))).toEqual([row]);
   expect(keysOf(await run(`rows --archive ${directory}`))).toEqual(['k', 'u1000']);
-  expect(await run(`rows note --archive ${directory}`)).toEqual(failed(2, '"note"'));
+  for (const line of [`rows note --archive ${directory}`, `archive changes ${directory} note`])
+    expect(await run(line)).toEqual(failed(2, '"note"'));
 
   const file = join(scratch, 'shop.backup');
   const saved = await run(`archive to-backup ${directory} ${file} --at ${at} --output json`);

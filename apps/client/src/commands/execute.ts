@@ -72,7 +72,7 @@ export async function execute(
     case 'rows':
       return (await import('../rows/index.js')).listRows(request, client, context);
     case 'export-rows':
-      return (await import('../rows/index.js')).exportRows(request, client, context);
+      return (await import('../rows/index.js')).exportRows(request, client, options, context);
     case 'archive-run':
       return (await import('../rows/index.js')).runArchiver(request, { client, attempts }, options, context);
     case 'archive-accept':

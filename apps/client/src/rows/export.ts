@@ -4,6 +4,7 @@ import { UsageError } from '@raft/cli';
 import type { ClusterClient } from '@raft/service';
 import { describeBackup } from '../backup/inspect.js';
 import type { CommandContext } from '../commands/execute.js';
+import type { CommonOptions } from '../flags/options.js';
 import type { ExportRowsRequest, SavedRowsRequest } from '../flags/rows-request.js';
 import { noOutput } from '../output/result.js';
 import type { Result } from '../output/result.js';
@@ -15,6 +16,7 @@ import type { Row } from './print.js';
 export async function exportRows(
   request: ExportRowsRequest,
   client: ClusterClient,
+  { isTimeoutGiven, timeoutMs }: CommonOptions,
   context: CommandContext,
 ): Promise<Result> {
   const { table } = request;
@@ -23,7 +25,9 @@ export async function exportRows(
   if (table !== undefined && !names.includes(table))
     throw new UsageError(`cannot export ${JSON.stringify(table)}: no such table; the tables are ${names.join(', ')}`);
   const meter = new Meter(context.progress, 'taking a snapshot');
-  const rows = rowsOf(client, request, meter, context);
+  const backup: ClusterClient['backup'] = (options) =>
+    client.backup({ ...options, timeoutMs: isTimeoutGiven ? timeoutMs : undefined });
+  const rows = rowsOf({ backup }, request, meter, context);
   await printRows(rows, request, context.stdout, meter).finally(() => meter.stop());
   return noOutput;
 }

@@ -41,10 +41,7 @@ async function status({ directory, maxLagMs }: Request<'status'>, options: Optio
   const isLate = lagMs > maxLagMs;
   const describe = ({ index, time }: ArchiveRange['since']): string => `${time.toISOString()} (index:${index})`;
   const lines = formatTable([
-    ...ranges.map(({ since, until }, at) => [
-      at === 0 ? 'range' : 'after a gap',
-      `${describe(since)} to ${describe(until)}`,
-    ]),
+    ...ranges.map(({ since, until }) => ['range', `${describe(since)} to ${describe(until)}`]),
     ['complete until', completeUntil.toISOString()],
     ['lag', `${formatAge(lagMs)}${isLate ? ` (LATE: more than ${formatDuration(maxLagMs)})` : ''}`],
     ['bytes', String(bytes)],
@@ -60,12 +57,8 @@ async function changes(
   // Without `--follow`, an interrupted feed is incomplete, so it must not exit with 0.
   const signal = follow ? interrupted?.() : undefined;
   const tables = table === undefined ? undefined : [table];
-  try {
-    for await (const event of readChanges(directory, { tables, key, since, until, after, follow, signal }))
-      await stdout(`${toPlainJson({ ...event, time: iso(event.time) })}\n`);
-  } catch (error) {
-    if (signal?.aborted !== true) throw error;
-  }
+  for await (const event of readChanges(directory, { tables, key, since, until, after, follow, signal }))
+    await stdout(`${toPlainJson({ ...event, time: iso(event.time) })}\n`);
   return noOutput;
 }
 
