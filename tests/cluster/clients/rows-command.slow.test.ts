@@ -79,6 +79,13 @@ it('needs the admin role', async () => {
     expect(await run(line, { env: { RAFT_TOKEN: tokenOf('write') } })).toEqual(failed(1, 'requires the admin role'));
 });
 
+it('shows no row without a quorum, because it may be outdated', async () => {
+  const { node, nodes, run } = await startShop({ size: 2 });
+  await node.propose(['fill', 1], patient);
+  await nodes.find((other) => other !== node)!.stop();
+  expect(await run('rows users u1000 --timeout 500ms')).toEqual(failed(1, 'timed out'));
+});
+
 it('skips no row if a page ends at a key with half a surrogate pair', async () => {
   const { node, run } = await startShop();
   const keys = ['', 'gig\ud83c', 'gig🎸', 'gig🎺', 'z'];

@@ -77,7 +77,7 @@ export function clientOf(address: string, transport: string = 'tcp'): Run {
 }
 
 /** Starts a cluster, which needs `skipStalls`. `run` knows only a follower, if there is one. */
-export async function startShop(options: ShopOptions = {}): Promise<{ node: ShopNode; run: Run }> {
+export async function startShop(options: ShopOptions = {}): Promise<{ node: ShopNode; nodes: ShopNode[]; run: Run }> {
   const { transport = 'tcp', size = 1 } = options;
   const basePort = await freeBasePort();
   const ids = Array.from({ length: size }, (_, at) => String(at + 1));
@@ -102,5 +102,9 @@ export async function startShop(options: ShopOptions = {}): Promise<{ node: Shop
   );
   await nodes[0]!.propose(['fill', 0], patient);
   const node = nodes.find((each) => each.status().role !== 'leader') ?? nodes[0]!;
-  return { node: node as unknown as ShopNode, run: clientOf(bootstrap[node.id]!, transport) };
+  return {
+    node: node as unknown as ShopNode,
+    nodes: nodes as unknown as ShopNode[],
+    run: clientOf(bootstrap[node.id]!, transport),
+  };
 }

@@ -15,8 +15,8 @@ export class Meter {
     if (bytes > 0) this.#line = `read ${mib(bytes)} of ${mib(totalBytes)} MiB`;
   };
 
-  showRows(count: number): void {
-    this.#line = `exported ${count} rows`;
+  set(line: string): void {
+    this.#line = line;
   }
 
   stop(): void {

@@ -36,7 +36,7 @@ export async function printRows(
       await stdout(lines);
       lines = '';
     }
-    meter.showRows(++count);
+    meter.set(`exported ${++count} rows`);
     // Neither rows from memory nor writes to a file ever let a timer run.
     if (count % rowsPerIteration === 0) await setImmediate();
   }

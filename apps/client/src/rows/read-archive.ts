@@ -75,7 +75,7 @@ async function toBackup(
     at,
     acceptOlderKeys,
     signal: interrupted?.(),
-    onProgress: meter.onProgress,
+    onProgress: (read) => (read.bytes < read.totalBytes ? meter.onProgress(read) : meter.set(`writing ${file}`)),
   }).finally(() => meter.stop());
   const json = { file, index, time: iso(time), keysTime: keysTime === undefined ? undefined : iso(keysTime) };
   const keys = keysTime === undefined ? '' : `; the key-value store is as of ${json.keysTime}`;

@@ -10,6 +10,8 @@ import type { Route, RouteOptions } from './route.js';
 
 /** A page ends with the row that brings its JSON to this length. */
 const maxPageLength = 256 * 1024;
+/** A larger response might not fit in a message, and the client would retry it until its timeout. */
+const maxRowLength = 16 * 2 ** 20;
 
 /** The `rows` request. It bypasses the application's queries, and any access rules in them, so it needs the `admin` role. */
 export function rowsRoute(context: ServiceContext): Route<ResponseBody> {
@@ -67,6 +69,10 @@ function pageOf(browser: TableBrowser, table: string, options: ListOptions): str
     const page = browser.list(table, { ...options, after: next, limit: 1 });
     for (const item of page.items) {
       const json = toPlainJson(item);
+      if (json.length > maxRowLength)
+        throw new InvalidArgumentError(
+          `cannot list ${table}: the row ${JSON.stringify(item.key)} is larger than 16 MiB; export it with raft-client rows --all`,
+        );
       items.push(json);
       length += json.length;
     }

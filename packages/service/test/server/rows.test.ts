@@ -11,10 +11,10 @@ skipStalls();
 
 const patient = { timeoutMs: 60_000 };
 
-const notesOf = (names: readonly string[]) =>
+const notesOf = (names: readonly string[], replicate: 'rows' | 'commands' = 'rows') =>
   defineTables({
     version: 1,
-    replicate: 'rows',
+    replicate,
     tables: Object.fromEntries(names.map((name) => [name, table<object>()])),
     commands: {
       fill(db, name: string, count: number, length: number) {
@@ -47,6 +47,12 @@ it('ends a page at 1,000 rows, or after the row that makes it large', async () =
     const { items, next } = JSON.parse(await browse(node, { table: name }, patient)) as Page<unknown>;
     expect([items.length, typeof next]).toEqual([count, 'string']);
   }
+});
+
+it('refuses a row that a response might not hold', async () => {
+  const { node, fill } = await start(notesOf(['notes'], 'commands'));
+  await fill('notes', 1, 16 * 2 ** 20);
+  await expect(browse(node, { table: 'notes' }, patient)).rejects.toThrow('the row "0" is larger than 16 MiB');
 });
 
 it.each([
