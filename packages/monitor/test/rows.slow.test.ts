@@ -95,7 +95,7 @@ it('shows keys, field names, values and parameters only as text', async () => {
     (name) => `?table=users&${name}=${encoded}`,
   );
   for (const search of ['?table=users', rowLinks(list.text)[0]!, `?table=${encoded}`, ...parameters])
-    expect((await get(search)).text).not.toMatch(/<i>|&lt;|\u202e|"'/);
+    expect((await get(search)).text).not.toMatch(/<i\b|&lt;|\u202e|"'/);
   expect(unescape(list.text)).toContain(String.raw`<td>"\"'><i>\u202e\u001b&lt;"</td>`);
 });
 
