@@ -86,7 +86,8 @@ it('needs the admin role, and accepts a password only for the rows', async () =>
 it('shows keys, field names, values and parameters only as text', async () => {
   const { put, get } = await serve({ tokens, showRows: true });
   const text = `"'><i>\u202e\u001b&lt;`;
-  await put([text], { city: text, [text]: text });
+  const row = { city: text, [text]: text };
+  await put([text], row);
   const list = await get('?table=users');
   expect(list.headers.get('content-security-policy')).toMatch(/^default-src 'none';(?!.*script)/);
   expect(list.headers.get('cache-control')).toBe('no-store');

@@ -29,7 +29,7 @@ export interface CommandContext extends StreamContext, LockContext {
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(
   request: ServerRequest,
-  { client, app, attempts }: Connection,
+  { client, app }: Connection,
   options: CommonOptions,
   context: CommandContext,
 ): Promise<Result> {
@@ -74,7 +74,7 @@ export async function execute(
     case 'export-rows':
       return (await import('../rows/index.js')).exportRows(request, client, options, context);
     case 'archive-run':
-      return (await import('../rows/index.js')).runArchiver(request, { client, attempts }, options, context);
+      return (await import('../rows/index.js')).runArchiver(request, client, options, context);
     case 'archive-accept':
       return (await import('../rows/index.js')).accept(request, client, options);
     case 'backup':

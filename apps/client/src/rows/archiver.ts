@@ -1,7 +1,7 @@
 import { acceptCluster, archive } from '@raft/archive';
 import { AbortedError } from '@raft/core';
+import type { ClusterClient } from '@raft/service';
 import type { CommandContext } from '../commands/execute.js';
-import type { Connection } from '../connection/connections.js';
 import type { ArchiveRequest } from '../flags/archive-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import { logTo } from '../output/log.js';
@@ -11,15 +11,12 @@ import { explainFileError } from './file-error.js';
 
 export async function runArchiver(
   { directory, once, keepMs, backupEveryMs }: Extract<ArchiveRequest, { command: 'archive-run' }>,
-  { client, attempts }: Pick<Connection, 'client' | 'attempts'>,
+  client: ClusterClient,
   { output }: CommonOptions,
   { interrupted, stderr }: CommandContext,
 ): Promise<Result> {
   const logger = logTo(stderr, output);
-  // Servers of another protocol fail the command, and the archiver would then keep the process running with its retries.
-  const hopeless = new AbortController();
-  attempts.allSpeakOther.catch(() => hopeless.abort());
-  const signal = AbortSignal.any([hopeless.signal, interrupted?.() ?? hopeless.signal]);
+  const signal = interrupted?.();
   logger('info', `archiving to ${directory}`, { event: 'archive_started' });
   try {
     await archive(client, directory, { once, keepMs, backupEveryMs, logger, signal });
@@ -27,14 +24,14 @@ export async function runArchiver(
     throw explainFileError(error, `cannot write the archive ${directory}`);
   }
   // A script takes exit code 0 of `--once` to mean that the archive is complete.
-  if (once && signal.aborted) throw new AbortedError('interrupted before the archive had caught up');
+  if (once && signal?.aborted === true) throw new AbortedError('interrupted before the archive had caught up');
   logger('info', once ? 'the archive has caught up' : 'stopped', { event: 'archive_stopped' });
   return noOutput;
 }
 
 export async function accept(
   { directory }: ArchiveRequest,
-  client: Connection['client'],
+  client: ClusterClient,
   options: CommonOptions,
 ): Promise<Result> {
   try {

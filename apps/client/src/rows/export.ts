@@ -2,6 +2,7 @@ import { readRows } from '@raft/archive';
 import type { Point, RowsSource } from '@raft/archive';
 import { UsageError } from '@raft/cli';
 import type { ClusterClient } from '@raft/service';
+import { fetchTables } from '@raft/service/internal';
 import { describeBackup } from '../backup/inspect.js';
 import type { CommandContext } from '../commands/execute.js';
 import type { CommonOptions } from '../flags/options.js';
@@ -21,7 +22,7 @@ export async function exportRows(
 ): Promise<Result> {
   const { table } = request;
   // A typo should not cost the cluster a backup, which may not even list its tables.
-  const names = table === undefined ? [] : (await client.browse()).tables.map(({ name }) => name);
+  const names = table === undefined ? [] : (await fetchTables(client)).map(({ name }) => name);
   if (table !== undefined && !names.includes(table))
     throw new UsageError(`cannot export ${JSON.stringify(table)}: no such table; the tables are ${names.join(', ')}`);
   const meter = new Meter(context.progress, 'taking a snapshot');

@@ -1,5 +1,5 @@
 import type { ClusterClient } from '@raft/service';
-import { MAX_PAGE_ROWS, rangeOfKey } from '@raft/service/internal';
+import { fetchRows, fetchTables, MAX_PAGE_ROWS, rangeOfKey } from '@raft/service/internal';
 import type { CommandContext } from '../commands/execute.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { ListRowsRequest } from '../flags/rows-request.js';
@@ -11,7 +11,7 @@ import { printRows } from './print.js';
 import type { Row } from './print.js';
 
 export async function listTables(client: ClusterClient, options: CommonOptions): Promise<Result> {
-  const { tables } = await client.browse();
+  const tables = await fetchTables(client);
   const cells = tables.map(({ name, rows, indexes, isUnknown }) => [
     name,
     String(rows ?? '-'),
@@ -32,7 +32,7 @@ export async function listRows(
   async function* rows(): AsyncGenerator<Row, void> {
     let left = limit;
     do {
-      const page = await client.browse({ table, ...range, after: next, limit: Math.min(left, MAX_PAGE_ROWS) });
+      const page = await fetchRows(client, { table, ...range, after: next, limit: Math.min(left, MAX_PAGE_ROWS) });
       for (const item of page.items) yield { table, ...item };
       left -= page.items.length;
       next = page.next;

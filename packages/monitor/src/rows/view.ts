@@ -18,7 +18,7 @@ const MAX_COLUMNS = 20;
 /** A list shortens longer values. The page of a single row shows them in full. */
 const MAX_CELL_LENGTH = 120;
 
-// The colors are those of the dashboard.
+// These are the dashboard's colors.
 const style = html`<style>
   :root {
     color-scheme: light dark;
