@@ -1,35 +1,15 @@
 // Runs the recipes that need a cluster as they are written, apart from their ports.
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript-6';
 import { expect, test } from 'vitest';
-import { startLine } from '../process/support/programs.js';
-import { read, root } from '../repo/files.js';
-import { stopAfterTest, temporaryDirectory } from '../support/cleanup.js';
+import { read } from '../repo/files.js';
+import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
+import { blockOf, createApplication } from './application.js';
 import { blocksOf, sectionOf } from './documents.js';
 
 const recipes = 'docs/library/table-recipes.md';
-const blockOf = (page: string, name: string): string =>
-  blocksOf(page).find(({ file }) => file === name)?.text ?? expect.unreachable(`${page} has no ${name}`);
-
-function createApplication(files: Record<string, string>, cwd = temporaryDirectory()) {
-  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  // The repository does not depend on tsx, so the files are compiled first.
-  const compilerOptions = { target: ts.ScriptTarget.ESNext, rewriteRelativeImportExtensions: true };
-  for (const [name, text] of Object.entries(files))
-    writeFileSync(join(cwd, name.replace(/ts$/, 'js')), ts.transpileModule(text, { compilerOptions }).outputText);
-  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  const start = (line: string) =>
-    stopAfterTest(startLine(`exec env ${line.replace(/npx tsx (\w+)\.ts/, `"${process.execPath}" $1.js`)}`, { cwd }));
-  async function type(line: string): Promise<string> {
-    const { code, stdout, stderr } = await start(line).ended;
-    expect(code, `${line}\n${stderr}`).toBe(0);
-    return stdout;
-  }
-  return { cwd, start, type };
-}
 
 const lineOf = (key: string, email = `${key}@example.com`): string => `${JSON.stringify({ key, row: { email } })}\n`;
 
