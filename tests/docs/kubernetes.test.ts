@@ -75,3 +75,26 @@ it('the Deployment replaces one pod at a time, and only after the new pod has st
   expect(strategy.rollingUpdate).toEqual({ maxSurge: 1, maxUnavailable: 0 });
   expect(minReadySeconds).toBeGreaterThan(0);
 });
+
+it('the archiver runs alone on its own volume, and connects to the StatefulSet without being discovered', () => {
+  const { metadata, spec } = manifestOf('StatefulSet');
+  const archiver = manifestOf('Deployment', 'archiver').spec;
+  const [container] = archiver.template.spec.containers;
+  expect(archiver).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
+  expect(archiver.template.metadata.labels).toEqual(archiver.selector.matchLabels);
+  expect(archiver.template.metadata.labels).not.toMatchObject(service.spec.selector);
+
+  const [, port] = valueOf(spec.template.spec.containers[0], 'DISCOVER')!.split(':');
+  const pods = Array.from({ length: spec.replicas }, (_, n) => `${metadata.name}-${n}.${spec.serviceName}:${port}`);
+  expect(valueOf(container, 'RAFT_PEERS')).toBe(pods.join());
+
+  const { name, mountPath } = container.volumeMounts[0]!;
+  const claimName = manifestOf('PersistentVolumeClaim').metadata.name;
+  expect(archiver.template.spec.volumes).toEqual([{ name, persistentVolumeClaim: { claimName } }]);
+  const command = (action: string) => ['node_modules/.bin/raft-client', 'archive', action, `${mountPath}/archive`];
+  expect(container).toMatchObject({
+    command: command('$(ACTION)'),
+    readinessProbe: { exec: { command: command('status') } },
+  });
+  expect(valueOf(container, 'ACTION')).toBe('run');
+});

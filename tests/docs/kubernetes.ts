@@ -34,6 +34,7 @@ interface Workload {
 }
 
 interface Specs {
+  PersistentVolumeClaim: object;
   Service: { readonly selector: Labels };
   PodDisruptionBudget: { readonly selector: { readonly matchLabels: Labels } };
   StatefulSet: Workload & {
@@ -51,14 +52,16 @@ interface Manifest<Kind extends keyof Specs> {
   readonly spec: Specs[Kind];
 }
 
-/** Returns the page's manifest of that kind. Throws if any YAML on the page is invalid. */
-export function manifestOf<Kind extends keyof Specs>(kind: Kind): Manifest<Kind> {
+/** Returns the page's first manifest of that kind, and with that name if one is given. Throws if any YAML on the page is invalid. */
+export function manifestOf<Kind extends keyof Specs>(kind: Kind, name?: string): Manifest<Kind> {
   const documents = blocksOf(page)
     .filter(({ language }) => language === 'yaml')
     .flatMap(({ text }) => parseAllDocuments(text));
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) throw error;
-  const manifest = documents.map((document) => document.toJS() as Manifest<Kind>).find((each) => each.kind === kind);
+  const manifest = documents
+    .map((document) => document.toJS() as Manifest<Kind>)
+    .find((each) => each.kind === kind && (name === undefined || each.metadata.name === name));
   if (manifest === undefined) throw new Error(`${page} has no ${kind}`);
   return manifest;
 }
