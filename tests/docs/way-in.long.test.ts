@@ -54,16 +54,21 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
   await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 
-  const [first = '', edited = '', rolledBack = '', query = '', backup = '', restored = ''] = blocks
+  const [archiving, first, edited, rolledBack, history, query, backup, restored, accept] = blocks
     .filter(({ path, language }) => path.endsWith('running-a-service.md') && language === 'sh')
     .map(({ text }) => text);
-  const [exports] = first.split('\n');
-  const type = async (commands: string): Promise<string> => {
+  const [exports, archive] = archiving!.split('\n');
+  const type = async (commands: string | undefined): Promise<string> => {
+    if (commands === undefined) expect.unreachable('the page lacks a block');
     const output = await shell(cwd, `${exports}\n${commands}`);
     for (const [, line] of commands.matchAll(/ # (.*)/g)) expect(output.split('\n')).toContain(line);
     return output;
   };
   const servers = ids.map((id) => start('server.ts', id));
+  const archiver = stopAfterTest(
+    launch('/bin/sh', ['-c', `${exports}\n${archive!.replace('npx ', 'exec node_modules/.bin/')}`], { cwd }),
+  );
+  await archiver.says(/saved/);
   await type(first);
 
   async function deploy(file: string, from: string, to: string): Promise<void> {
@@ -81,6 +86,9 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await type(edited);
   await deploy('v1.ts', after, before);
   await type(rolledBack);
+  await expect
+    .poll(() => type(history), { timeout: 60_000 })
+    .toContain('"before":{"dollars":5},"after":{"dollars":11}');
 
   await deploy('server.ts', './v1.ts', './v2.ts');
   await expect.poll(() => type('npx raft-client status'), { timeout: 60_000 }).toContain('version 2 is active');
@@ -91,4 +99,6 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await shell(cwd, 'mv data data.old');
   await Promise.any(ids.map((id) => start('server.ts', id, 'monday.backup').says(/backup_restored/)));
   await type(restored);
+  expect(await archiver.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('archive accept') });
+  await type(accept);
 });
