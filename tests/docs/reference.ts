@@ -35,7 +35,7 @@ const results: Readonly<Record<string, string>> = {
 };
 
 /** These are marked `@internal`: only `raft-client` and `@raft/archive` call them. */
-const internalMembers = ['kv.browse', 'kv.readRowLog'];
+const internalMembers = ['kv.readRowLog'];
 
 /** Maps each heading, without backticks, to the text up to the next heading of any level. */
 function sectionsOf(path: string): Map<string, string> {

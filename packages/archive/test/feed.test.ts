@@ -180,6 +180,27 @@ describe('the calls before the first backup', () => {
     await expect(world.prices({ at: events[1]!.index })).rejects.toMatchObject(gone);
     await expectResumable(world, { since: 0 });
   });
+
+  test('come from the member with the longest log', async () => {
+    const world = await World.start({ retainedEntries: 0 }, 3);
+    await world.call('put', 'a', 1);
+    await world.call('put', 'a', 2);
+    await world.node.snapshot();
+    await world.sync();
+    expect((await world.events({ since: 0 })).map(({ call }) => call?.[2])).toEqual([1, 2, undefined]);
+  });
+
+  test('get the next known time if compaction has removed theirs', async () => {
+    const world = await World.start({ retainedEntries: 1 });
+    const since = world.moment();
+    await world.call('put', 'a', 1);
+    await world.node.snapshot();
+    await world.call('put', 'a', 2);
+    await world.sync();
+    const events = await world.events({ since });
+    expect(events.map(({ call }) => call?.[2])).toEqual([1, 2, undefined]);
+    expect(events[0]!.time).toBe(events[1]!.time);
+  });
 });
 
 describe('a follower', () => {

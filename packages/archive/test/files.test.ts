@@ -101,6 +101,27 @@ describe('a segment', () => {
     await expect(world.prices({ at: lost })).rejects.toMatchObject(gone);
   });
 
+  test.each([
+    ['corrupt', (path: string) => flipBit(path, 'format')],
+    ['missing', rmSync],
+  ])('that describes a backup and is %s does not hide that backup', async (_, lose) => {
+    const world = await archivedWorld({ retainedEntries: 0 });
+    await world.call('put', 'b', 2);
+    await world.node.snapshot();
+    await world.sync();
+    const segment = world.files('log').find(
+      (path, at, all) =>
+        all[at - 1] ===
+        world
+          .files('backup')
+          .at(-1)!
+          .replace(/backup$/, 'log'),
+    )!;
+    await archiveOrders(world, 'c');
+    lose(segment);
+    expect(await world.feed()).toEqual(['initial a:->1', 'gap b:->2', 'call c:->2']);
+  });
+
   test('that is the newest and corrupt is copied again from the cluster', async () => {
     const world = await archivedWorld();
     flipBit(await archiveOrders(world, 'b', 'c', 'd'), 'ccc');

@@ -50,7 +50,7 @@ describe('a restore', () => {
     const [before, after] = [ranges[0]!.until, ranges[1]!.since];
     const file = join(world.root, 'restored');
     writeFileSync(file, 'an earlier backup');
-    const names = [before, after].map(({ index, time }) => `${time.toISOString()} (index ${index})`);
+    const names = [before, after].map(({ index, time }) => `${time.toISOString()} (index:${index})`);
     const message = expect.stringContaining(names.join(' and at '));
     for (const at of [lost, lostAt])
       await expect(writeBackup(world.directory, file, { at })).rejects.toMatchObject({ ...gone, message });

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { InvalidArgumentError, type Logger, RaftError } from '@raft/core';
 import { type RowLogPage, type RowLogRequest, rowLogStarts, rowLogStatuses } from '@raft/service/internal';
 import { type Backup, pathOf } from '../files/format.js';
@@ -55,7 +56,7 @@ export class Archiver {
     this.#client = client;
     this.#writer = writer;
     this.#settings = settings;
-    // A backup compacts the leader's log, so first save what it still holds.
+    // A backup compacts the leader's log, so first save what the members still hold.
     if (writer.end === undefined) this.#skip = { start: rowLogStarts.oldest, isNewHistory: true };
   }
 
@@ -85,7 +86,10 @@ export class Archiver {
 
   /** Handles one page. Resolves with whether the archive is complete. */
   async #step(): Promise<boolean> {
-    const stream = (this.#stream ??= new LogStream(this.#client, this.#start()));
+    const address =
+      this.#stream === undefined && this.#skip?.start === rowLogStarts.oldest ? await this.#oldestLog() : undefined;
+    if (this.#settings.signal?.aborted === true) return false;
+    const stream = (this.#stream ??= new LogStream(this.#client, this.#start(), address));
     const page = await stream.next().catch((error: unknown) => {
       if (stream.address === undefined) throw error;
       this.#warn(`cannot read the log of ${stream.address}`, error);
@@ -104,12 +108,31 @@ export class Archiver {
     return { clusterUuid, after: start.index, mark: Buffer.from(start.mark, 'base64') };
   }
 
+  /** Resolves with the address of the member whose log begins first, or with undefined if that is the leader's. */
+  async #oldestLog(): Promise<string | undefined> {
+    const { signal } = this.#settings;
+    const firstIndexOf = async (address?: string): Promise<number> => {
+      const request = { stream: randomUUID(), start: rowLogStarts.oldest };
+      return (await this.#client.readRowLog(request, { signal }, address)).through;
+    };
+    const ofLeader = await firstIndexOf();
+    const addresses = await this.#addresses();
+    // The history of a member that is down is not worth delaying the archive.
+    const indexes = await Promise.all(addresses.map((address) => firstIndexOf(address).catch(() => Infinity)));
+    const oldest = Math.min(...indexes);
+    return oldest < ofLeader ? addresses[indexes.indexOf(oldest)] : undefined;
+  }
+
+  async #addresses(): Promise<string[]> {
+    return Object.values((await this.#client.members({ signal: this.#settings.signal })).addresses);
+  }
+
   /** Members compact at different times, so a gap is declared only if none has the next entry. */
   async #askAnotherMember(): Promise<void> {
-    const { logger, signal } = this.#settings;
+    const { logger } = this.#settings;
     this.#closeStream();
     if (this.#skip !== undefined) return;
-    this.#others ??= Object.values((await this.#client.members({ signal })).addresses);
+    this.#others ??= await this.#addresses();
     const address = this.#others.shift();
     if (address !== undefined) this.#stream = new LogStream(this.#client, this.#start(), address);
     else {
@@ -124,7 +147,7 @@ export class Archiver {
   #historyChanged(): void {
     this.#closeStream();
     // Following a cluster that has restarted empty would make that the latest state, and tell each consumer to delete its rows.
-    if (this.#writer.hasHadBackup && !this.#settings.acceptsHistory)
+    if (this.#writer.lastBackup !== undefined && !this.#settings.acceptsHistory)
       throw new RaftError(
         'RAFT_HISTORY_CHANGED',
         `cannot continue the archive ${this.#settings.directory}: the cluster is another one, or it was restored, healed, or restarted with older or no data; if it has the right rows, run "raft-client archive accept" or acceptCluster`,

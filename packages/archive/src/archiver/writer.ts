@@ -22,8 +22,8 @@ export class ArchiveWriter {
   end: End | undefined;
   /** Oldest first. */
   backups: Backup[] = [];
-  /** Whether consumers may have rows from this archive, even if its backups are now missing or corrupt. */
-  hasHadBackup = false;
+  /** The newest backup, even if its file is now missing or corrupt. Consumers may have its rows. */
+  lastBackup: Backup | undefined;
   /** A backup before this index does not tell the rows at the end. Undefined if the archive has a backup that does. */
   needsBackupFrom: number | undefined = 0;
   /** The size of the entries since the last backup. */
@@ -45,11 +45,11 @@ export class ArchiveWriter {
   async open(logger: Logger): Promise<void> {
     const directory = this.#directory;
     const newestBackup = (await readCatalog(directory)).backups.at(-1);
-    const { backups, lostBackups, newest, ranges } = await readCatalog(directory, newestBackup?.number);
+    const { backups, newest, ranges } = await readCatalog(directory, newestBackup?.number);
     const [logs, files] = [await listNumbers(directory, 'log'), await listNumbers(directory, 'backup')];
     this.#number = Math.max(logs.at(-1) ?? 0, files.at(-1) ?? 0);
     this.backups = [...backups];
-    this.hasHadBackup = backups.length + lostBackups.length > 0;
+    this.lastBackup = newest?.segment.backup;
     // These have rows that would otherwise never expire.
     for (const name of await readdir(directory)) if (isPartialBackup(name)) await rm(join(directory, name));
     if (newest === undefined) return;
@@ -128,10 +128,10 @@ export class ArchiveWriter {
   async endBackup(backup: Backup | undefined): Promise<void> {
     if (backup === undefined) await rm(pathOf(this.#directory, this.#pendingBackup!, 'backup'), { force: true });
     this.#pendingBackup = undefined;
-    await this.#startSegment({ backup });
+    this.lastBackup = backup ?? this.lastBackup;
+    await this.#startSegment({});
     if (backup === undefined) return;
     this.backups.push(backup);
-    this.hasHadBackup = true;
     if (backup.index >= (this.needsBackupFrom ?? 0)) this.needsBackupFrom = undefined;
     await this.#expire();
   }
@@ -158,7 +158,7 @@ export class ArchiveWriter {
     this.backups = this.backups.slice(this.backups.indexOf(oldest));
   }
 
-  async #startSegment(fields: Pick<Header, 'backup' | 'stepBack' | 'switched'>): Promise<void> {
+  async #startSegment(fields: Pick<Header, 'stepBack' | 'switched'>): Promise<void> {
     await this.#closeSegment();
     this.#segment = await SegmentWriter.create(this.#directory, {
       format: 1,
@@ -166,6 +166,7 @@ export class ArchiveWriter {
       ...this.end!,
       previous: this.#previous,
       pendingBackup: this.#pendingBackup,
+      backup: this.lastBackup,
       ...fields,
       number: ++this.#number,
     });

@@ -41,14 +41,14 @@ export const sizeOf = async (path: string): Promise<number | undefined> =>
   (await stat(path).catch(ignoreMissing))?.size;
 
 /** Resolves with undefined if the header is missing, unfinished or corrupt. */
-export async function readSegment(directory: string, number: number): Promise<Segment | undefined> {
+async function readSegment(directory: string, number: number): Promise<Segment | undefined> {
   const reader = await SegmentReader.open(directory, number).catch((error: unknown) => void fileError(error));
   await reader?.close();
   return reader?.segment;
 }
 
 /** Reads a whole segment, to find the last position that a reader can reach. */
-export async function findEnd(directory: string, { number, start }: Segment): Promise<SegmentEnd> {
+async function findEnd(directory: string, { number, start }: Segment): Promise<SegmentEnd> {
   let [end, isCorrupt] = [start, false];
   let reader: SegmentReader | undefined;
   try {
@@ -92,9 +92,10 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
       stretches.push({ history, from: switched.lastIndex, until: start });
     }
     if (stepBack !== undefined) stepsBack.push(stepBack);
-    if (backup !== undefined && (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes)
-      backups.push(backup);
-    else if (backup !== undefined) lostBackups.push(backup);
+    if (backup !== undefined && backup.id !== last?.backup?.id) {
+      const isWhole = (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes;
+      (isWhole ? backups : lostBackups).push(backup);
+    }
     last = segment;
   }
   const newest = last && { segment: last, end: await findEnd(directory, last) };

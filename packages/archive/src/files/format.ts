@@ -38,7 +38,7 @@ export interface Header {
   readonly stepBack?: { readonly from: number; readonly to: number } | undefined;
   /** The number of the backup that was in progress. */
   readonly pendingBackup?: number | undefined;
-  /** The backup that was in progress in the previous segment is complete. */
+  /** The newest complete backup. Every later header repeats it, so that one corrupt file cannot hide it. */
   readonly backup?: Backup | undefined;
 }
 

@@ -3,8 +3,19 @@ import type { Backup } from '../files/format.js';
 import { type Encoding, toRowEntry } from './row-entry.js';
 import { type AnyChange, changeOf } from './rows.js';
 import type { Selection } from './selection.js';
+import { readSteps } from './steps.js';
 
 export type AnyPartialChange = AnyChange & { readonly patch?: unknown };
+
+/** Compaction may have separated the oldest calls from their time entry. The next time is then the closest that is known. */
+export async function firstTime(directory: string, backup: Backup): Promise<number> {
+  for await (const steps of readSteps(directory, undefined, {}))
+    for (const step of steps) {
+      if (step.index > backup.index) return backup.time;
+      if (step.kind === 'time') return step.time;
+    }
+  return backup.time;
+}
 
 /** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */
 export class EarlyCalls {
@@ -14,7 +25,8 @@ export class EarlyCalls {
   #encoding: Encoding | undefined;
 
   /** The log does not tell which version its first entries have, so this assumes the codec of the `backup` that follows them. */
-  constructor(selection: Selection, { encoding, version }: Backup) {
+  constructor(selection: Selection, { encoding, version }: Backup, time: number) {
+    this.time.restore(time);
     this.#selection = selection;
     this.switchTo(version, encoding);
   }

@@ -3,7 +3,7 @@ import { type Catalog, readCatalog } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import type { Backup, Position } from '../files/format.js';
 import { type Cursor, CursorFormat } from './cursor.js';
-import { type AnyPartialChange, EarlyCalls } from './early-calls.js';
+import { type AnyPartialChange, EarlyCalls, firstTime } from './early-calls.js';
 import { loadRows, throwIfAborted } from './load.js';
 import { compare, type Point, rangeAt } from './points.js';
 import { type AnyChange, changeOf, type Rows } from './rows.js';
@@ -132,8 +132,8 @@ export class Feed {
     return this.#startEarly();
   }
 
-  #startEarly(): undefined {
-    this.#early = new EarlyCalls(this.#selection, this.#backup);
+  async #startEarly(): Promise<undefined> {
+    this.#early = new EarlyCalls(this.#selection, this.#backup, await firstTime(this.#catalog.directory, this.#backup));
   }
 
   async #startFrom(backup: Backup): Promise<boolean> {

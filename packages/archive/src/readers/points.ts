@@ -20,7 +20,7 @@ export const compare = (position: Position, point: Point): number =>
 
 const isoOf = (time: number): string => new Date(time).toISOString();
 const describePoint = (point: Point): string => (typeof point === 'number' ? `index ${point}` : point.toISOString());
-export const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index ${index})`;
+export const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
 
 /** Returns the range that has the rows at `point`, if any. Throws if the point could mean two states. */
 export function rangeAt({ ranges, stepsBack }: Catalog, point: Point): Range | undefined {

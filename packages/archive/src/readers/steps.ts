@@ -1,6 +1,5 @@
 import { type LogIndex, RaftError, StorageError } from '@raft/core';
 import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
-import { readSegment } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import { type Backup, listNumbers, type Page, pathOf, type Position, type Segment } from '../files/format.js';
 import { SegmentReader } from '../files/segment-file.js';
@@ -69,7 +68,7 @@ class StepReader {
     try {
       while (this.#options.signal?.aborted !== true) {
         // Look first: once the next segment exists, the current one is complete.
-        const next = await this.#nextSegment();
+        const next = await this.#segmentAfter(this.#number, (error) => this.#fail(error));
         for (let page; reader !== undefined && (page = await this.#read(reader)) !== undefined; after = page.index) {
           yield* this.#stepsOf(after, page);
           if (this.#options.signal?.aborted) return;
@@ -99,13 +98,13 @@ class StepReader {
   }
 
   /** Resolves with the first later segment that has a valid header. */
-  async #nextSegment(): Promise<Segment | undefined> {
+  async #segmentAfter(current: number, onError: (error: unknown) => undefined): Promise<Segment | undefined> {
     const numbers = await listNumbers(this.#directory, 'log');
     // The newest segment never expires.
-    if ((numbers.at(-1) ?? 0) < this.#number) throw this.#replaced();
+    if ((numbers.at(-1) ?? 0) < current) throw this.#replaced();
     for (const number of numbers) {
-      if (number <= this.#number) continue;
-      const reader = await SegmentReader.open(this.#directory, number).catch((error: unknown) => this.#fail(error));
+      if (number <= current) continue;
+      const reader = await SegmentReader.open(this.#directory, number).catch(onError);
       await reader?.close();
       if (reader !== undefined) return reader.segment;
     }
@@ -135,7 +134,7 @@ class StepReader {
       [this.#history, this.#index, this.#upcoming] = [segment.history, segment.start.index, []];
     }
     const error = this.#isLostBefore(segment) ? (this.#error ?? this.#missingBefore(segment)) : undefined;
-    for (const backup of backups) if (backup.index >= this.#index) this.#upcoming.push(backup);
+    this.#upcoming.push(...backups.filter(({ history, index }) => history === this.#history && index >= this.#index));
     this.#backupNumber = Math.max(this.#backupNumber, ...backups.map(({ number }) => number));
     // The archiver describes a backup only once the log has reached it, so these were all in the gap.
     while ((this.#upcoming[0]?.index ?? Infinity) <= segment.start.index) {
@@ -151,12 +150,14 @@ class StepReader {
   async #backupsFor({ backup, number, pendingBackup }: Segment): Promise<Backup[] | undefined> {
     const backups = backup !== undefined && backup.number > this.#backupNumber ? [backup] : [];
     if (pendingBackup === undefined || pendingBackup <= this.#backupNumber) return backups;
-    for (const later of await listNumbers(this.#directory, 'log')) {
-      const segment = later > number ? await readSegment(this.#directory, later) : undefined;
-      if (segment === undefined || segment.pendingBackup === pendingBackup) continue;
-      return segment.backup?.number === pendingBackup ? [...backups, segment.backup] : backups;
-    }
-    return undefined;
+    let corruption: Error | undefined;
+    const after = (current: number): Promise<Segment | undefined> =>
+      this.#segmentAfter(current, (error) => void (corruption = fileError(error)));
+    let later = await after(number);
+    while (later?.pendingBackup === pendingBackup) later = await after(later.number);
+    if (later?.backup?.number === pendingBackup) return [...backups, later.backup];
+    // If the header that would tell is corrupt, continue up to it, and report it there.
+    return later === undefined && corruption === undefined ? undefined : backups;
   }
 
   #replaced(): Error {

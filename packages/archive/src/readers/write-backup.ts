@@ -54,7 +54,7 @@ export async function writeBackup(
   const { backup, index, store, time } = replayed;
   if (store.length > 0 && index > backup.index && options.acceptOlderKeys !== true)
     throw new InvalidArgumentError(
-      `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore index ${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
+      `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore the point index:${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
     );
   await saveBackup({ backup: () => encodeBackup(replayed, options.signal) }, file);
   return store.length > 0 ? { index, time, keysTime: backup.time } : { index, time };
