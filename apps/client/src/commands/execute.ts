@@ -1,11 +1,11 @@
 import { members, snapshot, status, transferLeader } from './administer.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
+import type { CommandContext } from './context.js';
 import { jobs, removeJob, runJob } from './jobs.js';
 import { compareAndSet, expire, get, increment, remove, set, ttl } from './keys.js';
 import { lease } from './lease.js';
 import { list } from './list.js';
-import type { LockContext } from './lock.js';
 import { locks } from './locks.js';
 import type { Connection } from '../connection/connections.js';
 import type { CommonOptions } from '../flags/options.js';
@@ -13,18 +13,6 @@ import type { ServerRequest } from '../flags/request.js';
 import type { Result } from '../output/result.js';
 import { query } from './query.js';
 import { watch } from './watch.js';
-import type { StreamContext } from './watch.js';
-
-export interface CommandContext extends StreamContext, LockContext {
-  readonly stdout: (output: string | Uint8Array) => void | Promise<void>;
-  stderr(line: string): void;
-  readonly isPrompt?: boolean;
-  /** Prints a human-readable notice to stderr. */
-  note(text: string): void;
-  /** Like `note`, but also reported with JSON output. */
-  warn(text: string): void;
-  progress?(line: string): void;
-}
 
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(

@@ -1,7 +1,7 @@
 import { acceptCluster, archive } from '@raft/archive';
 import { AbortedError } from '@raft/core';
 import type { ClusterClient } from '@raft/service';
-import type { CommandContext } from '../commands/execute.js';
+import type { CommandContext } from '../commands/context.js';
 import type { ArchiveRequest } from '../flags/archive-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import { logTo } from '../output/log.js';

@@ -4,7 +4,7 @@ import { UsageError } from '@raft/cli';
 import type { ClusterClient } from '@raft/service';
 import { fetchTables } from '@raft/service/internal';
 import { describeBackup } from '../backup/inspect.js';
-import type { CommandContext } from '../commands/execute.js';
+import type { CommandContext } from '../commands/context.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { ExportRowsRequest, SavedRowsRequest } from '../flags/rows-request.js';
 import { noOutput } from '../output/result.js';

@@ -1,6 +1,6 @@
 import type { ClusterClient } from '@raft/service';
 import { fetchRows, fetchTables, MAX_PAGE_ROWS, rangeOfKey } from '@raft/service/internal';
-import type { CommandContext } from '../commands/execute.js';
+import type { CommandContext } from '../commands/context.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { ListRowsRequest } from '../flags/rows-request.js';
 import { table as formatTable } from '../output/print.js';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { toPlainJson } from '@raft/service/internal';
-import type { CommandContext } from '../commands/execute.js';
+import type { CommandContext } from '../commands/context.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { CsvTable } from './csv.js';
 import type { Meter } from './meter.js';

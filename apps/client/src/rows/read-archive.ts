@@ -4,7 +4,7 @@ import type { ArchiveRange } from '@raft/archive';
 import { UsageError } from '@raft/cli';
 import { formatDuration } from '@raft/cli/internal';
 import { toPlainJson } from '@raft/service/internal';
-import type { CommandContext } from '../commands/execute.js';
+import type { CommandContext } from '../commands/context.js';
 import type { ArchiveRequest } from '../flags/archive-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import { formatAge } from '../output/age.js';

@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from '../../errors.js';
-import type { TableBrowser, TableInfo } from '../../node/reads/table-read.js';
+import type { TableBrowser, TableInfo } from '../../node/machine/table-read.js';
 import type { IndexedRows } from './indexed-rows.js';
 import { Transaction } from './transaction.js';
-import type { ListOptions, Page } from './types.js';
+import type { Page } from './types.js';
 
-type Db = Record<string, { list(options: ListOptions): Page<unknown> }>;
+type Db = Record<string, { list(options: object): Page<unknown> }>;
 
 export function browserOf(contents: IndexedRows): TableBrowser {
   const defined = contents.schema.tables;

@@ -1,5 +1,3 @@
-import type { ListOptions, Page } from '../../definitions/tables/types.js';
-
 export interface TableInfo {
   readonly name: string;
   /** Undefined while a `split` is still filling the table. */
@@ -15,7 +13,10 @@ export interface TableBrowser {
   /** Returns the end of the background build that `list` would otherwise finish in one step. */
   buildOf(table: string, index: string | undefined): Promise<void> | undefined;
   /** Like `db[table].list`. Throws `InvalidArgumentError`, also for an unknown table. */
-  list(table: string, options: ListOptions): Page<unknown>;
+  list(
+    table: string,
+    options: object,
+  ): { readonly items: { readonly key: string; readonly row: unknown }[]; readonly next?: string };
 }
 
 export interface TableReadOptions<Result> {

@@ -1,7 +1,7 @@
 import type { Page } from '@raft/core';
-import { protoRequest } from '../../wire/request.js';
-import type { RowsQuery, TableList } from '../../wire/rows.js';
-import { type ClusterClient, dispatcherOf } from '../cluster-client.js';
+import { protoRequest } from '../wire/request.js';
+import type { RowsQuery, TableList } from '../wire/rows.js';
+import { type ClusterClient, dispatcherOf } from './cluster-client.js';
 
 // These are for `raft-client rows`. They are not methods, because JSON loses types such as `Map`, which an application would expect.
 
