@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { acceptCluster, archive, archiveStatus, readChanges } from '@raft/archive';
 import { defineTables, type Logger, silent, startNode, table } from '@raft/core';
@@ -9,6 +9,7 @@ import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { pack, unpack } from '../../recorded/directories.mjs';
 import { makeAuthority } from '../../support/certificates.js';
 import { startLink } from '../../support/link.js';
 import { memoryDirectory } from '../../support/memory-directory.js';
@@ -108,7 +109,11 @@ test('stops if storage repair and recover have removed entries that the archive 
   await archive(clientOf([address]), directory, { once: true });
   for (const key of ['doomed', 'later']) await node.propose(['put', key], patient);
   await archive(clientOf([address]), directory, { once: true });
+  // A clean stop may save a snapshot, so continue with the files that a crash would leave.
+  const crashed = pack(data);
   await node.stop();
+  rmSync(data, { recursive: true });
+  unpack(crashed, data);
 
   const path = readdirSync(data)
     .filter((name) => name.endsWith('.log'))

@@ -94,7 +94,7 @@ it.skipIf(!knowsCommit(lastWithoutLog))('tells the archiver that an older server
   const token = 'a-client-token-for-tests';
   await using cluster = await earlier.joinCluster({ ...options, clientTokens: { admin: token } });
   await cluster.app.propose(['add']);
-  await using client = await connectCluster({ peers: options!.peers!, token, logger() {} });
+  await using client = await connectCluster({ peers: options.peers!, token, logger() {} });
   await expect(archive(client.kv, memoryDirectory(), once)).rejects.toMatchObject({
     message: expect.stringMatching(/upgrade/i),
   });
