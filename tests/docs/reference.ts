@@ -34,9 +34,6 @@ const results: Readonly<Record<string, string>> = {
   'kv.lease': 'store.Lease',
 };
 
-/** These are marked `@internal`: only `raft-client` and `@raft/archive` call them. */
-const internalMembers = ['kv.readRowLog'];
-
 /** Maps each heading, without backticks, to the text up to the next heading of any level. */
 function sectionsOf(path: string): Map<string, string> {
   const sections = read(path).matchAll(/^#+ (.*)\n([^]*?)(?=^#+ |(?![^]))/gm);
@@ -87,7 +84,7 @@ ${sameNames(options, optionsOf(name), common)}`;
   const checks: [string, string][] = [
     ['common-options', sameNames('keyof CallOptions', common)],
     ['cluster', sameNames('`cluster.${Keys<typeof cluster>}`', membersOf('cluster'))],
-    ['kv', sameNames('`kv.${Keys<typeof kv>}`', membersOf('kv'), internalMembers)],
+    ['kv', sameNames('`kv.${Keys<typeof kv>}`', membersOf('kv'))],
     ...members.map((name): [string, string] => [name, checkMember(name)]),
     ['kvService', sameNames(serverOptions, listed(readme.get('The server') ?? ''))],
     ['KvMemory', sameNames('keyof store.KvMemoryOptions', listed(readme.get('Memory') ?? ''))],

@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs';
 import { RaftError } from '@raft/core';
-import { type ClusterClient, nodeService, type Tokens } from '@raft/service';
+import { nodeService, type Tokens } from '@raft/service';
+import { type RowLogClient, rowLogStarts } from '@raft/service/internal';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { archive } from '../src/index.js';
@@ -27,7 +28,7 @@ describe('compaction', () => {
     const world = await archivedWorld({ retainedEntries: 0 });
     const [stalled, resumed] = [gate(), gate()];
     let pages = 0;
-    const readRowLog: ClusterClient['readRowLog'] = async (...request) => {
+    const readRowLog: RowLogClient['readRowLog'] = async (...request) => {
       if (++pages > 1) await (stalled.open(), resumed.opened);
       return world.client.readRowLog(...request);
     };
@@ -127,7 +128,7 @@ describe('the stream', () => {
     for (let price = 1; price <= 6; price++) await world.call('fill', 1, price, 600_000);
     const overtaken = gate();
     let pages = 0;
-    const readRowLog: ClusterClient['readRowLog'] = async (...request) => {
+    const readRowLog: RowLogClient['readRowLog'] = async (...request) => {
       const page = await world.client.readRowLog(...request);
       const number = ++pages;
       if (number === 5) overtaken.open();
@@ -147,7 +148,7 @@ describe('the stream', () => {
     const world = await archivedWorld();
     const seen = follow(world.directory);
     let evicting: Promise<unknown> | undefined;
-    const readRowLog: ClusterClient['readRowLog'] = async (...request) => (
+    const readRowLog: RowLogClient['readRowLog'] = async (...request) => (
       await evicting,
       world.client.readRowLog(...request)
     );
@@ -155,7 +156,9 @@ describe('the stream', () => {
     const first = await reprice(world, 1, 3);
     await expect.poll(() => seen).toHaveLength(3);
     await (evicting = Promise.all(
-      Array.from({ length: 100 }, (_, n) => world.client.readRowLog({ stream: `${n}`, start: 2 }, {})),
+      Array.from({ length: 100 }, (_, n) =>
+        world.client.readRowLog({ stream: `${n}`, start: rowLogStarts.newest }, {}),
+      ),
     ));
     const second = await reprice(world, 3, 5);
     await expect.poll(() => seen).toEqual(['initial a:->1', ...first, ...second]);

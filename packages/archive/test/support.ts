@@ -2,6 +2,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { type Logger, silent, startNode, type StartNodeOptions, systemClock } from '@raft/core';
 import { type ClusterClient, connect, nodeService } from '@raft/service';
+import type { RowLogClient } from '@raft/service/internal';
 import { fileStorage } from '@raft/storage-file';
 import { type MemoryNetwork, memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, vi } from 'vitest';
@@ -24,6 +25,7 @@ export const changed = { code: 'RAFT_HISTORY_CHANGED' };
 export const DAY_MS = 86_400_000;
 const patient = { timeoutMs: 60_000 };
 
+export type Client = ClusterClient & RowLogClient;
 type Node = Awaited<ReturnType<typeof startShop>>;
 type NodeOptions = Omit<Partial<StartNodeOptions<never, never, never, never>>, 'stateMachine' | 'service'> & {
   /** Any version of the shop. */
@@ -53,7 +55,7 @@ export class World {
   readonly aheadMsOf = new Map<string, number>();
   /** Stops the cluster's clock at this time. */
   frozenAt: number | undefined;
-  client!: ClusterClient;
+  client!: Client;
   readonly #ids: readonly string[];
   readonly #options: NodeOptions;
   readonly #epoch = Date.now() - performance.now();
@@ -76,11 +78,11 @@ export class World {
     return [...this.nodes.values()].find((node) => node.status().role === 'leader') ?? expect.unreachable('no leader');
   }
 
-  connect(options: { readonly token?: string; readonly timeoutMs?: number } = {}): ClusterClient {
+  connect(options: { readonly token?: string; readonly timeoutMs?: number } = {}): Client {
     const connector = this.network.connector();
     const client = connect({ peers: this.#ids, connector, stateMachine: shop, ...patient, ...options });
     onTestFinished(() => client.close());
-    return client;
+    return client as typeof client & RowLogClient;
   }
 
   async start(options: NodeOptions = {}): Promise<void> {
@@ -253,16 +255,13 @@ export function follow(directory: string, options: ChangesOptions = {}): string[
 }
 
 /** A client with some of the archiver's requests replaced. */
-export function intercept(
-  client: ClusterClient,
-  requests: Partial<Pick<ClusterClient, 'backup' | 'readRowLog'>>,
-): ClusterClient {
+export function intercept(client: Client, requests: Partial<Pick<Client, 'backup' | 'readRowLog'>>): ClusterClient {
   const [backup, members, readRowLog] = [
     client.backup.bind(client),
     client.members.bind(client),
     client.readRowLog.bind(client),
   ];
-  return { backup, members, readRowLog, ...requests } as ClusterClient;
+  return { backup, members, readRowLog, ...requests } as Client;
 }
 
 /** Flips a bit in the first occurrence of `text`, or in the middle of the file. */

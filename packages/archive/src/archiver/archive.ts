@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { InvalidArgumentError, type Logger, type RaftError, StorageError } from '@raft/core';
 import { checkOptional, checkOptions, checkType, guardLogger } from '@raft/core/internal';
 import type { ClusterClient } from '@raft/service';
+import type { RowLogClient } from '@raft/service/internal';
 import { lockDirectory } from '@raft/storage-common';
 import { findArchive } from '../files/catalog.js';
 import { Archiver } from './archiver.js';
@@ -56,11 +57,12 @@ export async function acceptCluster(client: ClusterClient, directory: string): P
 }
 
 async function run(
-  client: ClusterClient,
+  given: ClusterClient,
   directory: string,
   options: ArchiveOptions,
   acceptsHistory: boolean,
 ): Promise<void> {
+  const client = given as ClusterClient & RowLogClient;
   if (typeof client?.readRowLog !== 'function')
     throw new InvalidArgumentError('client must be the result of connect() from @raft/service, or cluster.kv');
   checkType('directory', directory, 'string');
@@ -73,7 +75,11 @@ async function run(
     await writer.open(logger);
     await new Archiver(client, writer, { directory, backupEveryMs, once, acceptsHistory, signal, logger }).run();
   } finally {
-    await writer.close().finally(unlock);
+    try {
+      await writer.close();
+    } finally {
+      await unlock();
+    }
   }
 }
 

@@ -42,7 +42,7 @@ export class Archiver {
   readonly #settings: ArchiverSettings;
   #stream: LogStream | undefined;
   /** Set if the archive has to continue elsewhere than at its end. */
-  #skip: { readonly start: number; readonly isNewHistory: boolean } | undefined;
+  #skip: { readonly start: NonNullable<RowLogRequest['start']>; readonly isNewHistory: boolean } | undefined;
   /** The members that have not yet been asked for the entries that the leader has compacted. */
   #others: string[] | undefined;
   #backup: PendingBackup | undefined;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ClusterClient } from '@raft/service';
-import { type RowLogPage, type RowLogRequest, rowLogStatuses } from '@raft/service/internal';
+import { type RowLogClient, type RowLogPage, type RowLogRequest, rowLogStatuses } from '@raft/service/internal';
 
 /** Pages have up to 1 MiB, so this allows 80 MiB per second with round trips of 100 ms. */
 const MAX_AHEAD = 8;
@@ -12,7 +12,7 @@ const CONFIRM_MS = 1000;
 /** All requests may have to share a slow link. */
 const PAGE_TIMEOUT_MS = 30_000;
 
-export type LogClient = Pick<ClusterClient, 'backup' | 'members' | 'readRowLog'>;
+export type LogClient = RowLogClient & Pick<ClusterClient, 'backup' | 'members'>;
 
 /** Reads the log of one server process, from the leader or from the member at `address`. */
 export class LogStream {
@@ -32,7 +32,7 @@ export class LogStream {
   #confirmedAt = -Infinity;
   #busyAt = performance.now();
   /** Set once no more requests are sent. */
-  #end: { readonly error?: unknown } | undefined;
+  #end: { readonly error?: Error } | undefined;
   #wake: () => void = () => {};
 
   constructor(client: LogClient, start: RowLogRequest, address?: string) {
@@ -52,7 +52,7 @@ export class LogStream {
         if (this.#end?.error !== undefined) throw this.#end.error;
         if (this.#end !== undefined || this.#arrived.size > 0) break;
       }
-      await this.#wait(Math.min(this.#delayMs(), CONFIRM_MS));
+      await this.#wait(Math.max(0, Math.min(this.#delayMs(), CONFIRM_MS)));
     }
     return undefined;
   }
@@ -95,7 +95,7 @@ export class LogStream {
       if (isReopened) this.#end ??= {};
       else if (this.#end === undefined) this.#arrived.set(page.sequence, page);
     } catch (error) {
-      this.#end ??= { error };
+      this.#end ??= { error: error as Error };
     }
     if (confirm) this.#isConfirming = false;
     this.#inFlight--;

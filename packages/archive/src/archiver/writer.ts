@@ -104,7 +104,7 @@ export class ArchiveWriter {
       // The next page may have more calls of the same millisecond.
       if (entry.kind === 'time') passTime(Math.max(0, entry.time - 1));
       else if (entry.kind === 'switch')
-        switched = { index: entry.index - 1, time, ...switched, lastIndex: entry.index };
+        switched = { index: switched?.index ?? entry.index - 1, time: switched?.time ?? time, lastIndex: entry.index };
     }
     if (page.checkedAt > 0) passTime(page.checkedAt);
     if (page.through === end.start.index && time === end.start.time) return;

@@ -118,13 +118,13 @@ export class Feed {
       const leadsThere = ({ history, number }: Backup): boolean =>
         history === backup.history && number <= backup.number;
       const range = ranges.findLast((each) => each.backups.some(leadsThere) && each.until.index >= backup.index);
-      for (const start of range?.backups.filter(leadsThere).reverse() ?? [])
+      for (const start of range?.backups.filter(leadsThere).toReversed() ?? [])
         if (await this.#startFrom(start)) return start;
       throw this.#cursorGone();
     }
     if (since === undefined) return backups[0];
     const first = backups.findIndex((backup) => this.#compare(backup, since, backup.history) >= 0);
-    for (const start of backups.slice(0, first < 0 ? backups.length : first).reverse()) {
+    for (const start of backups.slice(0, first < 0 ? backups.length : first).toReversed()) {
       this.#backup = start;
       if (await this.#startFrom(start)) return start;
     }
@@ -229,7 +229,7 @@ export class Feed {
     }
     const isPast = this.#compareToUntil(backup, backup.history) > 0;
     const rows = old !== undefined && !this.#isLost && old.matches(backup) ? old : await this.#load(backup);
-    if (rows instanceof Error) return await this.#skipBackup(backup, rows, offset);
+    if (rows instanceof Error) return this.#skipBackup(backup, rows, offset);
     const ids = old === undefined ? rows.ids() : rows === old ? [] : rows.idsChangedSince(old);
     const cause = this.#causeOf(old, ids.length > 0);
     this.#hasEnded = isPast;

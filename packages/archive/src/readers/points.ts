@@ -9,9 +9,7 @@ export function checkPoint(name: string, point: unknown): void {
   const isValid =
     point instanceof Date ? !Number.isNaN(point.getTime()) : Number.isSafeInteger(point) && Number(point) >= 0;
   if (point !== undefined && !isValid)
-    throw new InvalidArgumentError(
-      `invalid ${name} ${String(point)}: must be a valid Date, or a log index as a number`,
-    );
+    throw new InvalidArgumentError(`invalid ${name}: must be a valid Date, or a log index as a number`);
 }
 
 /** Positive if `position` is after `point`, and negative if it is before it. */

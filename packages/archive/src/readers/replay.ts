@@ -35,7 +35,7 @@ export async function replay(
   if (range === undefined) throw noRowsAt(catalog, at);
   let cause: Error | undefined;
   // If a backup is corrupt, the log from an earlier one leads to the same rows.
-  for (const backup of range.backups.filter((each) => at === undefined || compare(each, at) <= 0).reverse()) {
+  for (const backup of range.backups.filter((each) => at === undefined || compare(each, at) <= 0).toReversed()) {
     const totalBytes = onProgress === undefined ? 0 : await bytesToRead(catalog, range, backup, at);
     const progress = (bytes: number): void => {
       throwIfAborted(signal);

@@ -27,7 +27,7 @@ export class Selection {
     checkOptional('key', key, 'string');
     if (tables !== undefined && !(Array.isArray(tables) && tables.length > 0 && tables.every(isString)))
       throw new InvalidArgumentError('tables must be an array with at least one table name');
-    this.tables = tables && [...new Set(tables)].sort();
+    this.tables = tables && [...new Set<string>(tables)].sort();
     this.key = key;
     this.#chain = chainOf(stateMachine);
     if (stateMachine !== undefined)

@@ -4,7 +4,7 @@ import { decodeMessage, kvV1 } from '@raft/proto';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import type { ServiceContext } from './context.js';
 import type { Route, RouteOptions } from './route.js';
-import type { Confirmation, OwnCommand, RowLogStream } from './row-log-stream.js';
+import { type Confirmation, type OwnCommand, RowLogStream } from './row-log-stream.js';
 
 /** A stream is only a position, and its client reopens one that has been evicted. So none needs a timer. */
 const maxStreams = 32;
@@ -43,11 +43,9 @@ export function rowLogRoute(context: ServiceContext, ownCommand: OwnCommand): Ro
       if (!options.forward && !request.anyMember) context.role.checkLeader();
       context.role.checkMember();
       const id = request.stream.slice(0, maxStreamIdLength);
-      // Most servers never have an archiver.
-      const { RowLogStream: Stream } = await import('./row-log-stream.js');
       // Without a barrier, a member that lags would mistake the position for one in another history.
       const confirmation = request.confirm || !streams.has(id) ? await confirm(options) : undefined;
-      const stream = streams.get(id) ?? new Stream(request, context.clock, ownCommand);
+      const stream = streams.get(id) ?? new RowLogStream(request, context.clock, ownCommand);
       streams.delete(id);
       streams.set(id, stream);
       if (streams.size > maxStreams) streams.delete(streams.keys().next().value!);

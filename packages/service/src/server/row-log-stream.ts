@@ -40,13 +40,13 @@ type Page = kvV1.RowLogResponse.$Properties;
 
 /** One archiver's position in the log. Each request takes the next page, so that a client can hide the round trips. */
 export class RowLogStream {
-  readonly #start: number;
+  readonly #start: kvV1.RowLogRequest.Start;
   readonly #clock: Clock;
   readonly #ownCommand: OwnCommand;
   readonly #mark: Mark;
   #clusterUuid: string;
   #index: LogIndex;
-  #status: number | undefined;
+  #status: kvV1.RowLogResponse.Status | undefined;
   #sequence = 0;
   #previous: Promise<unknown> = Promise.resolve();
 
@@ -89,7 +89,7 @@ export class RowLogStream {
     };
   }
 
-  async #open(log: AppliedLog, appliedIndex: LogIndex): Promise<number> {
+  async #open(log: AppliedLog, appliedIndex: LogIndex): Promise<kvV1.RowLogResponse.Status> {
     const { raft } = log;
     const mark = this.#mark;
     if (this.#start !== rowLogStarts.after) {

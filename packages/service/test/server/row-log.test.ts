@@ -1,7 +1,14 @@
 import { defineTables, table } from '@raft/core';
 import { expect, test } from 'vitest';
 import { connect } from '../../src/index.js';
-import { decodeRowLog, encodeRowLog, type RowLogEntry, rowLogStarts, rowLogStatuses } from '../../src/wire/row-log.js';
+import {
+  decodeRowLog,
+  encodeRowLog,
+  type RowLogClient,
+  type RowLogEntry,
+  rowLogStarts,
+  rowLogStatuses,
+} from '../../src/wire/row-log.js';
 import { closedAfterTest, startCluster } from '../support.js';
 
 const stateMachine = defineTables({
@@ -15,7 +22,8 @@ const stateMachine = defineTables({
 async function start() {
   const timing = { heartbeatIntervalMs: 5, electionTimeoutMs: { min: 10, max: 11 } };
   const { reach } = await startCluster(() => stateMachine(), { bootstrap: { 1: '1' }, ...timing });
-  return closedAfterTest(connect({ ...reach, stateMachine, timeoutMs: 60_000 }));
+  const client = closedAfterTest(connect({ ...reach, stateMachine, timeoutMs: 60_000 }));
+  return client as typeof client & RowLogClient;
 }
 
 test('the encoding of entries never changes, because archives store it', () => {
