@@ -58,7 +58,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         {
           name: 'requests',
           test: matches(
-            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|observe\/heap|monitor\/src\/(access|readiness))\.ts$/,
+            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|observe\/heap|monitor\/src\/(host|readiness))\.ts$/,
           ),
         },
         // The client's backup and bench commands load on demand, and share many small modules with the other commands.

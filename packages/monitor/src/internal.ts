@@ -1,6 +1,7 @@
 /** @internal Shared with `raft-server` and `raft-cluster`. Not covered by compatibility guarantees. */
-export { foreignOrigin, hostOf } from './access.js';
+export { foreignOrigin } from './access.js';
 export type { ClusterMonitoring } from './cluster-source.js';
+export { hostOf } from './host.js';
 export { createInspector } from './inspector.js';
 export type { DroppedEntries, LocalReport } from './live/report.js';
 export { isViewer, LiveStream } from './live/stream.js';
