@@ -199,8 +199,8 @@ describe('the stream', () => {
     const world = await World.start({ service: (node) => nodeService(node, { tokens }) });
     await world.call('put', 'a', 1, 'a secret');
     const writer = world.connect({ token: 'write' });
-    await expect(world.run({}, writer).done).rejects.toMatchObject({ code: 'RAFT_PERMISSION_DENIED' });
-    await expect(world.run().done).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
+    await expect(world.runBriefly(writer)).rejects.toMatchObject({ code: 'RAFT_PERMISSION_DENIED' });
+    await expect(world.runBriefly()).rejects.toMatchObject({ code: 'RAFT_UNAUTHENTICATED' });
     expect(world.filesWith('a secret')).toEqual([]);
     await world.sync({}, world.connect({ token: 'admin' }));
   });

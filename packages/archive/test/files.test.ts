@@ -182,7 +182,7 @@ describe('the disk', () => {
         handle.appendFile = (data) => (usedBytes() + data.length > capacity ? failWith('ENOSPC') : append(data));
       return handle;
     });
-    await expect(world.run().done).rejects.toMatchObject({ code: 'ENOSPC' });
+    await expect(world.runBriefly()).rejects.toMatchObject({ code: 'ENOSPC' });
     await world.sync({ keepMs: 0 });
     expect(await world.prices({ key: 'b' })).toEqual({ b: 2 });
   });

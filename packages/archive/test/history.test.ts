@@ -9,7 +9,7 @@ describe('another history', () => {
     const world = await archivedWorld();
     await world.replace();
     for (let n = 0; n < 5; n++) await world.call('put', 'b', n);
-    await expect(world.run().done).rejects.toMatchObject(changed);
+    await expect(world.runBriefly()).rejects.toMatchObject(changed);
     expect(await world.prices()).toEqual({ a: 1 });
   });
 

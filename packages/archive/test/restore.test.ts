@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { defineTables, structuredCodec, table } from '@raft/core';
 import { saveBackup } from '@raft/storage-common';
 import { describe, expect, test } from 'vitest';
-import { archiveStatus, readRows, type RowsOptions, writeBackup } from '../src/index.js';
+import { archiveStatus, readRows, writeBackup } from '../src/index.js';
 import { commands, commandsShop, longNote, shop, tables } from './shop.js';
 import { archivedWorld, collect, gone, invalid, pricesOf, World } from './support.js';
 
@@ -101,7 +101,7 @@ describe('readRows', () => {
       expect(await pricesOf(source, { key: 'b' })).toEqual({ b: 1 });
       expect(await pricesOf(source, { tables: ['users'] })).toEqual({});
       // Only a backup with rows lists its tables.
-      const misspelled = { tables: ['ordres'], ...(mode === 'commands' && { stateMachine }) } as RowsOptions;
+      const misspelled = { tables: ['ordres'], ...(mode === 'commands' && { stateMachine }) } as never;
       await expect(pricesOf(source, misspelled)).rejects.toThrow('the tables are: orders, users');
       await expect(pricesOf(source, { at: 1 })).rejects.toMatchObject(invalid);
     }

@@ -184,6 +184,12 @@ export class World {
     return { done, stop: () => (stopped.abort(), done) };
   }
 
+  /** Runs an archiver without `once`, for a test that expects a final error. It resolves if the archiver retries or takes a backup. */
+  runBriefly(client: ClusterClient = this.client): Promise<void> {
+    const stopped = new AbortController();
+    return this.sync({ once: false, signal: stopped.signal, logger: () => stopped.abort() }, client);
+  }
+
   untilLogged(event: string, count = 1): Promise<void> {
     const check = (): void => expect(this.logged.filter((each) => each === event).length).toBeGreaterThanOrEqual(count);
     return vi.waitFor(check, { interval: 5 });

@@ -96,7 +96,7 @@ describe('the archiver', () => {
   ])('refuses %s', async (_, stateMachine) => {
     const world = await World.start({ stateMachine });
     await world.call('put', 'a', 1);
-    await expect(world.run().done).rejects.toMatchObject(notRows);
+    await expect(world.runBriefly()).rejects.toMatchObject(notRows);
     await expect(world.prices()).rejects.toMatchObject(invalid);
   });
 
@@ -117,7 +117,7 @@ describe('the archiver', () => {
     const last = await world.call('put', 'a', 2);
     await world.deploy(logging, 2);
     await world.call('put', 'a', 3);
-    await expect(world.run().done).rejects.toMatchObject(notRows);
+    await expect(world.sync()).rejects.toMatchObject(notRows);
     await expect(world.feed()).rejects.toThrow('switched to a version that logs commands');
     await expect(world.prices()).rejects.toMatchObject(gone);
     expect(await world.prices({ at: last })).toEqual({ a: 2 });

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { archive, readChanges, readRows, writeBackup } from '@raft/archive';
 import { type Cluster, connectCluster, joinCluster } from '@raft/embedded';
+import type { Client } from '@raft/service';
 import { describe, expect, it } from 'vitest';
 import { knowsCommit } from '../../../../scripts/earlier.mjs';
 import { memoryDirectory } from '../../../../tests/support/memory-directory.js';
@@ -12,6 +13,9 @@ import { invalid, take, text } from './support.js';
 const stateMachine = new URL('counter-machine.mjs?rows', import.meta.url);
 const once = { once: true };
 const lastWithoutLog = '73de5d2c';
+
+const add = (instance: object): Promise<number> =>
+  (instance as { app: Client<['add'], number, unknown, unknown> }).app.propose(['add']);
 
 const countsOf = async (directory: string): Promise<unknown[]> =>
   (await take(readChanges(directory))).map(({ cause, changes }) => [cause, changes[0]?.after?.['count']]);
@@ -40,7 +44,7 @@ describe.each(applicable)('$name', ({ start }) => {
     const directory = memoryDirectory();
     const overwrite = async (): Promise<void> => {
       for (const value of ['an old secret', 'current']) await a.kv.set('key', value);
-      await a.app.propose(['add']);
+      await add(a);
     };
     await overwrite();
     await archive(a.kv, directory, once);
@@ -70,10 +74,10 @@ it('restores rows that are newer than the keys only with acceptOlderKeys', async
   {
     await using cluster = await joinCluster(await soleOptions());
     await cluster.kv.set('key', 'before');
-    await cluster.app.propose(['add']);
+    await add(cluster);
     await archive(cluster.kv, directory, once);
     await cluster.kv.set('key', 'after');
-    await cluster.app.propose(['add']);
+    await add(cluster);
     await archive(cluster.kv, directory, once);
   }
   const { index, time } = (await take(readChanges(directory)))[0]!;
@@ -84,7 +88,7 @@ it('restores rows that are newer than the keys only with acceptOlderKeys', async
   expect(await writeBackup(directory, file, { at: index })).toMatchObject({ index, keysTime: time });
   expect(await writeBackup(directory, file, { acceptOlderKeys: true })).toMatchObject({ keysTime: time });
   await using restored = await joinCluster({ ...(await soleOptions()), restoreFrom: file });
-  expect(await restored.app.propose(['add'])).toBe(3);
+  expect(await add(restored)).toBe(3);
   expect(text((await restored.kv.get('key'))?.value)).toBe('before');
 });
 
@@ -93,7 +97,7 @@ it.skipIf(!knowsCommit(lastWithoutLog))('tells the archiver that an older server
   const [earlier, options] = [await importRelease(lastWithoutLog), await soleOptions()];
   const token = 'a-client-token-for-tests';
   await using cluster = await earlier.joinCluster({ ...options, clientTokens: { admin: token } });
-  await cluster.app.propose(['add']);
+  await add(cluster);
   await using client = await connectCluster({ peers: options.peers!, token, logger() {} });
   await expect(archive(client.kv, memoryDirectory(), once)).rejects.toMatchObject({
     message: expect.stringMatching(/upgrade/i),
