@@ -109,14 +109,8 @@ describe('a segment', () => {
     await world.call('put', 'b', 2);
     await world.node.snapshot();
     await world.sync();
-    const segment = world.files('log').find(
-      (path, at, all) =>
-        all[at - 1] ===
-        world
-          .files('backup')
-          .at(-1)!
-          .replace(/backup$/, 'log'),
-    )!;
+    const [logs, backup] = [world.files('log'), world.files('backup').at(-1)!];
+    const segment = logs[logs.indexOf(backup.replace(/backup$/, 'log')) + 1]!;
     await archiveOrders(world, 'c');
     lose(segment);
     expect(await world.feed()).toEqual(['initial a:->1', 'gap b:->2', 'call c:->2']);
@@ -160,7 +154,7 @@ describe('a backup', () => {
   test.each(losses)('that is the only one and %s is taken again', async (_, lose) => {
     const world = await archivedWorld();
     lose(world.files('backup')[0]!);
-    await expect(world.feed()).rejects.toThrow();
+    await expect(world.feed()).rejects.toThrow(/^cannot read the /);
     await world.sync();
     expect(await world.feed()).toEqual(['initial a:->1']);
   });

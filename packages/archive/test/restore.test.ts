@@ -140,8 +140,8 @@ describe('codecs', () => {
 
   test('a custom codec is taken from stateMachine, and required', async () => {
     const stateMachine = shopWith({
-      encode: (value) => Buffer.from(JSON.stringify(value ?? null)).reverse(),
-      decode: (bytes) => JSON.parse(Buffer.from(bytes).reverse().toString()),
+      encode: (value) => Buffer.from(JSON.stringify(value ?? null)).toReversed(),
+      decode: (bytes) => JSON.parse(Buffer.from(bytes.toReversed()).toString()),
     });
     const world = await archivedWorld({ stateMachine });
     await world.call('put', 'b', 2, longNote);

@@ -18,7 +18,7 @@ export const commands = {
   remove: (db: Db, key: string) => void db.orders.delete(key),
   register: (db: Db, key: string) => void db.users.set(key, { name: key }),
   fill(db: Db, count: number, price: number, noteLength = 0): void {
-    for (let n = 0; n < count; n++) db.orders.set(`o${n}`, { price, note: String(price).padEnd(noteLength, '.') });
+    for (let n = 0; n < count; n++) db.orders.set(`o${n}`, { price, note: String(price).repeat(noteLength) });
   },
   fail(db: Db, key: string): void {
     db.orders.set(key, { price: -1 });

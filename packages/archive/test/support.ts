@@ -7,6 +7,7 @@ import { fileStorage } from '@raft/storage-file';
 import { type MemoryNetwork, memoryNetwork } from '@raft/transport-memory';
 import { expect, onTestFinished, vi } from 'vitest';
 import { memoryDirectory } from '../../../tests/support/memory-directory.js';
+import { until } from '../../../tests/support/until.js';
 import {
   archive,
   type ArchiveOptions,
@@ -124,7 +125,7 @@ export class World {
   /** Restarts with a definition, and waits until the cluster has switched to its version. */
   async deploy(stateMachine: () => unknown, version: number, options: NodeOptions = {}): Promise<void> {
     await this.restart({ stateMachine, ...options });
-    await vi.waitFor(() => expect(this.node.status().stateMachineVersion?.active).toBe(version), { interval: 2 });
+    await until(() => this.node.status().stateMachineVersion?.active === version, `version ${version}`);
   }
 
   /** Replaces the cluster with a new one. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { acceptCluster, archive, archiveStatus, readChanges } from '@raft/archive';
-import { defineTables, type Logger, silent, startNode, table } from '@raft/core';
+import { defineTables, type Logger, RaftError, silent, startNode, table } from '@raft/core';
 import { type ClusterClient, connect, nodeService } from '@raft/service';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
@@ -22,7 +22,7 @@ const stateMachine = defineTables({
   version: 1,
   replicate: 'rows',
   tables: { items: table<{ text: string }>() },
-  commands: { put: (db, key: string, bytes = 0) => void db.items.set(key, { text: key.padEnd(bytes, key) }) },
+  commands: { put: (db, key: string, bytes = 0) => void db.items.set(key, { text: String(bytes % 10).repeat(bytes) }) },
   queries: {},
 });
 const patient = { timeoutMs: 60_000 };
@@ -187,7 +187,7 @@ test('follows the majority when its leader is partitioned, and never archives an
   const old = await leader();
   isolated = old.id;
   const uncommitted = old.propose(['put', 'uncommitted'], { timeoutMs: 500 });
-  await expect(uncommitted).rejects.toThrow();
+  await expect(uncommitted).rejects.toBeInstanceOf(RaftError);
   await (await leader()).propose(['put', 'b'], patient);
   await expect.poll(() => feedOf(directory)).toEqual(['initial a', 'call b']);
   isolated = undefined;
@@ -204,7 +204,7 @@ test('keeps up over a distant link with writes of several pages per round trip',
     bootstrap: { 1: address },
     storage: memoryStorage(),
     transport: tcpTransport,
-    retainedEntries: 16,
+    retainedEntries: 32,
   });
   await node.propose(['put', 'a'], patient);
   const connector = tcpConnector();
@@ -213,11 +213,11 @@ test('keeps up over a distant link with writes of several pages per round trip',
   await expect.poll(() => events).toContain('archive_backup');
   link.set({ roundTripMs: 100, bitsPerSecond: Infinity });
 
-  // Each round writes three pages, and lasts as long as two requests over the link. The log keeps the last few rounds.
-  for (let round = 0; round < 8; round++) {
-    for (let n = 0; n < 3; n++) await node.propose(['put', String(n), 600_000 + round], patient);
+  // Each round writes four pages, and lasts as long as one request over the link. The log keeps the last few rounds.
+  for (let round = 0; round < 10; round++) {
+    for (let n = 0; n < 4; n++) await node.propose(['put', String(n), 600_000 + round], patient);
     await node.snapshot();
-    for (let trip = 0; trip < 2; trip++) await client.members();
+    await client.members();
   }
   const { appliedIndex } = node.status();
   await expect
