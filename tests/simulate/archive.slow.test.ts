@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { seed } from '../support/seed.js';
+import { type Choices, runSeed } from './archive/simulation.js';
+
+/** Together, these have every step, codec and migration. `reaches` lists situations that the run must have checked. */
+const cases: Record<string, Choices & { reaches: readonly string[] }> = {
+  'leader kills, partitions and compaction': {
+    servers: '3 nodes',
+    codec: 'structured',
+    migrations: ['rename'],
+    bulkRows: 10,
+    steps: ['killLeader', 'partition', 'compactSome', 'migrate', 'compactAll', 'wrongLeaderClock'],
+    reaches: ['gap', 'migration: rename'],
+  },
+  'migrations, large differences and crashes': {
+    servers: '1 node',
+    codec: 'json',
+    migrations: ['codec', 'convert'],
+    bulkRows: 1100,
+    steps: ['migrate', 'crashArchiver', 'migrate', 'compactSaved'],
+    reaches: ['migration', 'archiver crash', 'resumed in a difference', 'early calls'],
+  },
+  'reverted disks and clock steps': {
+    servers: '1 node',
+    codec: 'custom',
+    migrations: ['drop'],
+    bulkRows: 10,
+    steps: ['wrongClocks', 'revertDisks', 'migrate', 'wrongClocks'],
+    reaches: ['gap', 'migration: drop'],
+  },
+  'a restore of joinCluster, and expiry': {
+    servers: 'joinCluster',
+    codec: 'json',
+    migrations: [],
+    bulkRows: 10,
+    steps: ['replaceCluster', 'expire'],
+    reaches: ['gap', 'restored node'],
+  },
+};
+
+test.each(Object.entries(cases))(
+  `an archive matches the model through %s (seed ${seed})`,
+  async (_, { reaches, ...choices }) => {
+    expect([...(await runSeed(seed, choices)).keys()]).toEqual(expect.arrayContaining([...reaches]));
+  },
+);

@@ -1,0 +1,352 @@
+// The faults of a run. Each step starts and ends with a healthy cluster, and tells the model which losses it justifies.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../support/until.js';
+import { JoinedCluster, type Node, NodeCluster } from './cluster.js';
+import { describe } from './feed-check.js';
+import { BEGINNING, compare, END, type Position } from './model.js';
+import { codeOf } from './reader.js';
+import type { Plan, World } from './world.js';
+
+const HOUR_MS = 3_600_000;
+const MONTH_MS = 30 * 24 * HOUR_MS;
+
+/** Starts, stops or restarts the archiver, so that each fault meets it in each state. */
+export async function varyArchiver(world: World): Promise<void> {
+  const { draw } = world;
+  const [stops, starts, backsUp] = [draw.chance(0.5), draw.chance(0.7), draw.chance(0.25)];
+  if (stops) await world.stopArchiver();
+  if (starts && !world.isArchiving) world.startArchiver(backsUp ? { backupEveryMs: 300 } : {});
+}
+
+async function waitForVersion({ cluster }: World, version: number): Promise<void> {
+  const versions = () => cluster.nodes.map((node) => node.status().stateMachineVersion);
+  await until(
+    () => versions().every((each) => each?.active === version),
+    () => `version ${version}: ${describe(versions())}`,
+  );
+}
+
+export async function startCluster(world: World, version: number, restoreFrom?: string): Promise<void> {
+  await world.cluster.start(world.cluster.ids, world.definition(version), restoreFrom);
+  await waitForVersion(world, version);
+}
+
+/** Resolves with the last index that the node may delete. */
+async function compact(node: Node, retainedEntries: number): Promise<number> {
+  const settings = node.configure();
+  node.configure({ retainedEntries });
+  const { index } = await node.snapshot({ timeoutMs: 60_000 });
+  node.configure(settings);
+  return index - retainedEntries;
+}
+
+async function waitForFollowers({ cluster, model }: World): Promise<void> {
+  await until(() => cluster.nodes.every((node) => node.status().appliedIndex >= model.position.index), 'the followers');
+}
+
+/** The cluster has a past when the archiver first starts. */
+export async function firstStart(world: World): Promise<void> {
+  const { cluster, draw, model, plan } = world;
+  model.markTime(cluster.now());
+  await startCluster(world, 1);
+  await world.write();
+  await world.settle(['fill', 'bulk', plan.bulkRows]);
+  await world.write();
+  await waitForFollowers(world);
+  if (draw.chance(0.5))
+    for (const node of cluster.nodes)
+      model.loggedAfter = Math.max(model.loggedAfter, await compact(node, draw.integer(0, 10)));
+  await world.write();
+  if (draw.chance(0.25)) await migrate(world);
+  await world.underLoad(async () => {
+    if (draw.chance(0.5)) await world.crashArchiver({ backupEveryMs: 0 });
+    await varyArchiver(world);
+    await sleep(50);
+  });
+  await world.catchUp();
+  for (const consumer of world.consumers) consumer.start();
+}
+
+async function killLeader(world: World): Promise<void> {
+  const { cluster, draw, model } = world;
+  await world.underLoad(async () => {
+    await sleep(draw.integer(0, 100));
+    const ids = draw.chance(0.25) ? cluster.ids : [await cluster.leader()];
+    await cluster.stop(ids, true);
+    await sleep(draw.integer(0, 300));
+    await cluster.start(ids, world.definition(model.history.version));
+  });
+}
+
+/** An isolated leader keeps appending calls that never commit, and the archiver can still reach it. */
+async function partition(world: World): Promise<void> {
+  const { cluster, draw } = world;
+  assert(cluster instanceof NodeCluster);
+  await world.underLoad(async () => {
+    const leader = await cluster.leader();
+    const kind = cluster.ids.length === 1 ? 'archiver' : draw.pick(['leader', 'leader', 'both', 'archiver']);
+    if (kind === 'leader') cluster.network.isolate(leader);
+    else
+      cluster.network.partition(kind === 'both' ? [leader, 'archiver'] : ['archiver'], [
+        ...cluster.ids.filter((id) => kind !== 'both' || id !== leader),
+        'caller',
+      ]);
+    await sleep(draw.integer(200, 500));
+    cluster.network.heal();
+  });
+}
+
+/** One member keeps its log, so there must be no gap. */
+async function compactSome(world: World): Promise<void> {
+  const { cluster, draw } = world;
+  await world.catchUp();
+  await world.stopArchiver();
+  await world.write();
+  await waitForFollowers(world);
+  const leader = await cluster.leader();
+  const keeper = draw.pick(cluster.ids.filter((id) => id !== leader));
+  for (const node of cluster.nodes) if (node.status().id !== keeper) await compact(node, 0);
+  if (draw.chance(0.5)) world.startArchiver();
+  await world.catchUp();
+}
+
+/** The archive has everything that the members delete, so there must be no gap. */
+async function compactSaved(world: World): Promise<void> {
+  await world.catchUp();
+  await world.stopArchiver();
+  await waitForFollowers(world);
+  for (const node of world.cluster.nodes) {
+    // An entry that is not a call can follow the last call.
+    if ((await compact(node, 0)) > world.saved.index) world.allowLoss();
+  }
+  await world.write();
+  await world.catchUp();
+}
+
+async function compactAll(world: World): Promise<void> {
+  const { cluster, draw, plan } = world;
+  if (draw.chance(0.7)) await world.stopArchiver();
+  world.allowLoss();
+  await world.settle(['fill', 'bulk', plan.bulkRows]);
+  await world.underLoad(async () => {
+    for (let rounds = draw.integer(1, 3); rounds > 0; rounds--) {
+      await sleep(draw.integer(0, 100));
+      for (const node of cluster.nodes) await compact(node, draw.pick([0, 0, 5]));
+    }
+  });
+  if (draw.chance(0.3)) await world.crashArchiver({ once: true });
+  if (draw.chance(0.7)) await world.catchUp();
+}
+
+/** Deploys the next version, one member at a time. */
+async function migrate(world: World): Promise<void> {
+  const { cluster, draw, model, plan } = world;
+  const version = model.history.version + 1;
+  const migration = plan.migrations[version - 2];
+  if (migration === undefined) return;
+  world.count(`migration: ${migration}`);
+  world.avoidsNotes = migration === 'rename';
+  if (world.avoidsNotes) await world.settle(['move', '', 0]);
+  const deploy = async (): Promise<void> => {
+    for (const id of draw.shuffle(cluster.ids)) {
+      await cluster.stop([id], draw.chance(0.5));
+      await cluster.start([id], world.definition(version));
+      await cluster.leader();
+    }
+    await waitForVersion(world, version);
+  };
+  // The callers' definition decides how they encode calls, so they would have to be deployed too.
+  await (cluster instanceof JoinedCluster || migration === 'codec' ? deploy() : world.underLoad(deploy));
+  world.avoidsNotes = false;
+  model.history.version = version;
+  world.disconnect();
+  await world.write();
+}
+
+async function crashArchiver(world: World): Promise<void> {
+  await world.underLoad(async () => {
+    for (let crashes = world.draw.integer(1, 4); crashes > 0; crashes--)
+      await world.crashArchiver(world.draw.pick([{ backupEveryMs: 0 }, { once: true }]));
+  });
+}
+
+interface NextHistory {
+  /** The last call that survives. */
+  readonly origin: Position;
+  readonly version: number;
+  readonly keepsUuid: boolean;
+  /** Starts the members, and resolves with the first index of the history. */
+  start(this: void): Promise<number>;
+}
+
+async function changeHistory(world: World, { origin, version, keepsUuid, start }: NextHistory): Promise<void> {
+  const { cluster, draw, model } = world;
+  await world.write();
+  await world.catchUp();
+  world.allowLoss();
+  if (draw.chance(0.6)) await world.stopArchiver();
+  // The archive never gets these calls.
+  if (!world.isArchiving && draw.chance(0.5)) await world.write();
+  const { nodes } = cluster;
+  world.disconnect();
+  await cluster.stop(cluster.ids, true);
+  model.history.lastIndex = Math.max(...nodes.map((node) => node.status().lastIndex));
+  model.markTime(Math.max(world.highestTime, cluster.now()));
+  const startedAt = cluster.now();
+  model.fork(origin, await start(), version);
+  model.markTime(startedAt);
+  await world.write();
+  // The new history reaches the archive's index, possibly in the same term.
+  if (draw.chance(0.7))
+    while (model.position.index <= world.saved.index && world.saved.index - model.position.index < 200)
+      await world.write();
+
+  // Once no member has the archive's last entry, reverted disks look like any other gap.
+  const mayGoUnnoticed =
+    keepsUuid && !world.isArchiving && model.position.index > world.saved.index && draw.chance(0.3);
+  if (mayGoUnnoticed) for (const node of cluster.nodes) await compact(node, 0);
+  const error = await (world.isArchiving ? world.archiverResult() : world.runOnce());
+  if (mayGoUnnoticed && error === undefined) return world.catchUp();
+  assert.equal(
+    codeOf(error),
+    'RAFT_HISTORY_CHANGED',
+    `the archiver has not noticed another history: ${describe(error)}`,
+  );
+  if (draw.chance(0.3)) await world.crashArchiver({ accepts: true });
+  assert.ifError(await world.runOnce({ accepts: true }));
+  await world.catchUp();
+}
+
+async function revertDisks(world: World): Promise<void> {
+  const { cluster, draw, model } = world;
+  const [origin, { version }] = [model.position, model.history];
+  await waitForFollowers(world);
+  await cluster.stop(cluster.ids, true);
+  const revert = cluster.copyDisks();
+  world.disconnect();
+  await startCluster(world, version);
+  if (draw.chance(0.2)) await migrate(world);
+  const start = async (): Promise<number> => {
+    revert();
+    await startCluster(world, version);
+    return origin.index;
+  };
+  await changeHistory(world, { origin, version, keepsUuid: true, start });
+}
+
+/** Replaces the cluster with a restore from its own archive, or with an empty one. */
+async function replaceCluster(world: World): Promise<void> {
+  const { cluster, draw, model } = world;
+  const { version } = model.history;
+  await world.catchUp();
+  const backup = draw.chance(0.7) ? join(world.root, 'replacement.backup') : undefined;
+  if (backup !== undefined) await world.reader.writeBackup(backup, undefined);
+  const origin = backup === undefined ? BEGINNING : model.position;
+  const start = async (): Promise<number> => {
+    cluster.wipeDisks();
+    await startCluster(world, version, backup);
+    return backup === undefined ? 0 : Math.min(...cluster.nodes.map((node) => node.status().firstIndex - 1));
+  };
+  await changeHistory(world, { origin, version, keepsUuid: false, start });
+}
+
+function stepClocks(world: World, stepMs: number): void {
+  const { cluster, model } = world;
+  assert(cluster instanceof NodeCluster);
+  world.note(`step the clocks by ${stepMs} ms`);
+  const before = (world.highestTime = Math.max(world.highestTime, cluster.now()));
+  const after = cluster.now() + stepMs;
+  cluster.offsetMs += stepMs;
+  if (stepMs > 0) return;
+  model.markTime(before);
+  // `this.now` stalls after a small step.
+  if (stepMs >= -5000) return model.markTime(Math.max(after, model.calls.at(-1)!.time));
+  model.markTime((world.highestTime = after));
+  model.repeatedTimes.push({ from: after - 1, to: before });
+}
+
+/** All clocks are wrong for a while. The archiver's own clock is right, so nothing may expire. */
+async function wrongClocks(world: World): Promise<void> {
+  const { draw } = world;
+  const stepMs = draw.pick([-1500, -8000, 8000, HOUR_MS, -HOUR_MS, MONTH_MS, -MONTH_MS]);
+  for (const step of [stepMs, -stepMs]) {
+    stepClocks(world, step);
+    if (draw.chance(0.8)) await world.write();
+    else await world.settle();
+    if (draw.chance(0.7)) await world.catchUp();
+  }
+}
+
+/** The other voters overrule the leader's clock. */
+async function wrongLeaderClock(world: World): Promise<void> {
+  const { cluster, draw } = world;
+  assert(cluster instanceof NodeCluster);
+  // For two seconds after all clocks have jumped together, members assume that of any jump.
+  await cluster.stop(cluster.ids, true);
+  await startCluster(world, world.model.history.version);
+  await world.write();
+  cluster.skewMs.set(await cluster.leader(), draw.pick([HOUR_MS, -HOUR_MS, MONTH_MS]));
+  await world.write();
+  await world.stopArchiver();
+  assert.ifError(await world.runOnce({ backupEveryMs: 0 }));
+  cluster.skewMs.clear();
+  await world.write();
+}
+
+async function expire(world: World): Promise<void> {
+  const { draw, model } = world;
+  await world.catchUp();
+  await world.stopArchiver();
+  const erases = draw.chance(0.4);
+  const keepMs = erases ? 0 : draw.integer(500, 3000);
+  const sleeper = draw.chance(0.5) ? draw.pick(world.consumers) : undefined;
+  await sleeper?.stop();
+  await world.write();
+  const [expired, startsBy] = [model.expired, model.startsBy];
+  model.expired = END;
+  if (draw.chance(0.3)) await world.crashArchiver({ once: true, keepMs, backupEveryMs: 0 });
+  assert.ifError(await world.runOnce({ keepMs, backupEveryMs: 0 }));
+
+  const limit = Date.now() - keepMs;
+  const kept = erases ? undefined : model.calls.find(({ realTime }) => realTime > limit);
+  const last =
+    kept === undefined
+      ? { ...model.position, index: world.lastIndex }
+      : { history: kept.history, index: kept.index - 1 };
+  model.expired = expired !== undefined && compare(expired, last) > 0 ? expired : last;
+  model.startsBy = compare(startsBy, last) > 0 ? startsBy : last;
+  if (erases) {
+    const { events, error } = await world.reader.events({ since: 0 });
+    assert.ifError(error);
+    assert(
+      events.every(({ cause }) => cause !== 'call'),
+      'keepMs: 0 has kept a call',
+    );
+  }
+  sleeper?.start();
+}
+
+export const steps = {
+  compactAll,
+  compactSaved,
+  compactSome,
+  crashArchiver,
+  expire,
+  killLeader,
+  migrate,
+  partition,
+  replaceCluster,
+  revertDisks,
+  wrongClocks,
+  wrongLeaderClock,
+} as const;
+
+export type StepName = keyof typeof steps;
+
+export const unsupportedSteps: Record<Plan['servers'], readonly StepName[]> = {
+  '3 nodes': [],
+  '1 node': ['compactSome', 'wrongLeaderClock'],
+  joinCluster: ['compactSome', 'wrongLeaderClock', 'killLeader', 'partition', 'wrongClocks'],
+};
