@@ -123,7 +123,7 @@ describe('a backup in progress', () => {
 });
 
 describe('the stream', () => {
-  test.each(['lost', 'late'])('keeps its order if a response is %s', async (fate) => {
+  test.each(['lost', 'late', 'from a reopened stream'])('keeps its order if a response is %s', async (fate) => {
     const world = await archivedWorld();
     for (let price = 1; price <= 6; price++) await world.call('fill', 1, price, 600_000);
     const overtaken = gate();
@@ -133,6 +133,11 @@ describe('the stream', () => {
       const number = ++pages;
       if (number === 5) overtaken.open();
       if (number !== 3) return page;
+      if (fate === 'from a reopened stream') {
+        const next = () => world.client.readRowLog({ ...request[0], stream: 'reopened' }, {});
+        await next();
+        return { ...(await next()), sequence: page.sequence };
+      }
       // A client retries a read whose response it has not received.
       return fate === 'lost' ? world.client.readRowLog(...request) : overtaken.opened.then(() => page);
     };

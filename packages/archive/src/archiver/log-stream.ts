@@ -23,6 +23,7 @@ export class LogStream {
   /** By sequence number. */
   readonly #arrived = new Map<number, RowLogPage>();
   #server: string | undefined;
+  #through: number | undefined;
   #wanted = 0;
   #inFlight = 0;
   #isBehind = false;
@@ -45,6 +46,8 @@ export class LogStream {
   async next(): Promise<RowLogPage | undefined> {
     while (!this.#closed.signal.aborted) {
       const page = this.#arrived.get(this.#wanted);
+      // The server has evicted and reopened the stream, and the response that would have said so is lost or late.
+      if (page !== undefined && page.after !== (this.#through ?? page.after)) break;
       if (page !== undefined) this.#take(page);
       while (this.#delayMs() <= 0) void this.#fetch();
       if (page !== undefined) return page;
@@ -64,6 +67,7 @@ export class LogStream {
 
   #take(page: RowLogPage): void {
     this.#arrived.delete(this.#wanted++);
+    this.#through = page.through;
     if (page.status !== rowLogStatuses.ok) this.#end = {};
     if (page.entries.length > 0) this.#busyAt = performance.now();
     if (page.isConfirmed) [this.#wantsConfirmation, this.#confirmedAt] = [false, performance.now()];

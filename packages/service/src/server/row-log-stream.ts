@@ -67,6 +67,7 @@ export class RowLogStream {
 
   async #nextPage(log: AppliedLog, confirmation: Confirmation | undefined): Promise<Page> {
     const { appliedIndex, logsRows } = log;
+    const after = this.#index;
     let entries: Uint8Array | null = null;
     if (this.#status === undefined) this.#status = await this.#open(log, appliedIndex);
     else if (this.#status === rowLogStatuses.ok) entries = await this.#read(log);
@@ -79,6 +80,7 @@ export class RowLogStream {
       status: this.#status,
       clusterUuid: log.raft.clusterUuid,
       sequence: this.#sequence++,
+      after,
       through: this.#index,
       mark: new VarintWriter(32).number(term).number(checksum).number(timeIndex).number(time).finish(),
       entries,
