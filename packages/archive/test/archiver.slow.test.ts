@@ -5,7 +5,8 @@ import { type RowLogClient, rowLogStarts } from '@raft/service/internal';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { archive } from '../src/index.js';
-import { archivedWorld, follow, intercept, pricesOf, World } from './support.js';
+import { centsShop } from './shop.js';
+import { archivedWorld, changed, describeEvent, follow, intercept, pricesOf, World } from './support.js';
 
 skipStalls();
 
@@ -43,6 +44,21 @@ describe('compaction', () => {
     expect(await world.feed()).toEqual(['initial a:->1', 'gap a:1>3']);
   });
 
+  test.each(['replaced', 'reverted'])('does not let a gap lead into a cluster that is %s meanwhile', async (fate) => {
+    const world = await archivedWorld({ retainedEntries: 0 });
+    const change = fate === 'replaced' ? () => world.replace() : await world.copyDisks();
+    await reprice(world, 1, 5);
+    await world.sync();
+    await reprice(world, 5, 7);
+    const { index } = await world.node.snapshot();
+    await expect.poll(() => world.node.status().firstIndex).toBe(index + 1);
+    const readRowLog: RowLogClient['readRowLog'] = async (...request) => {
+      if (request[0].start === rowLogStarts.newest) await change();
+      return world.client.readRowLog(...request);
+    };
+    await expect(world.sync({}, intercept(world.client, { readRowLog }))).rejects.toMatchObject(changed);
+  });
+
   test('causes no gap while one member has the entries, even if another is down', async () => {
     const world = await archivedWorld({ retainedEntries: 0 }, 5);
     const calls = await reprice(world, 1, 4);
@@ -59,7 +75,7 @@ describe('compaction', () => {
 });
 
 describe('a backup in progress', () => {
-  test('does not stop the copying of the log, and holds the feed until it ends', async () => {
+  test('does not stop the copying of the log, and holds only a follower until it ends', async () => {
     const world = await archivedWorld({ retainedEntries: 0 });
     const [begun, finished] = [gate(), gate()];
     const client = intercept(world.client, {
@@ -68,15 +84,41 @@ describe('a backup in progress', () => {
           yield await (begun.open(), finished.opened.then(() => chunk));
       },
     });
+    const seen = follow(world.directory);
     const done = world.sync({ backupEveryMs: 0 }, client);
     await begun.opened;
     await world.call('put', 'a', 2);
     await expect.poll(() => world.prices()).toEqual({ a: 2 });
     await world.node.snapshot();
-    expect(await world.feed()).toEqual(['initial a:->1']);
+    const events = await world.events();
+    expect(events.map(describeEvent)).toEqual(['initial a:->1', 'call a:1>2']);
     finished.open();
     await done;
-    expect(await world.feed()).toEqual(['initial a:->1', 'checkpoint', 'call a:1>2']);
+    await expect.poll(() => seen).toEqual(['initial a:->1', 'checkpoint', 'call a:1>2']);
+    await world.call('put', 'a', 3);
+    await world.sync();
+    expect(await world.feed({ after: events.at(-1)!.cursor })).toEqual(['call a:2>3']);
+  });
+
+  test('of a migration is not passed by a cursor', async () => {
+    const world = await archivedWorld();
+    await world.deploy(centsShop, 2);
+    await world.call('put', 'b', 2);
+    const [begun, finished] = [gate(), gate()];
+    const client = intercept(world.client, {
+      async *backup(options) {
+        for await (const chunk of world.client.backup(options))
+          yield await (begun.open(), finished.opened.then(() => chunk));
+      },
+    });
+    const done = world.sync({}, client);
+    await begun.opened;
+    await world.call('put', 'later', 3);
+    await expect.poll(() => world.filesWith('later')).not.toEqual([]);
+    const { cursor } = (await world.events()).at(-1)!;
+    finished.open();
+    await done;
+    expect((await world.events({ after: cursor })).map(({ cause }) => cause)).toEqual(['call', 'migration', 'call']);
   });
 
   test('releases the feed when it fails, and is retried', async () => {

@@ -64,6 +64,20 @@ describe('calls', () => {
   });
 });
 
+test('until fails instead of yielding an incomplete feed', async () => {
+  const world = await World.start();
+  const early = world.moment();
+  await world.call('put', 'a', 1);
+  await world.sync();
+  const index = await world.call('put', 'a', 2);
+  await expect(world.feed({ until: index })).rejects.toMatchObject(gone);
+  await expect(world.feed({ until: world.moment() })).rejects.toMatchObject(gone);
+  await world.sync();
+  expect(await world.feed({ until: index })).toEqual(['initial a:->1', 'call a:1>2']);
+  await expect(world.feed({ until: early })).rejects.toMatchObject(gone);
+  await expect(world.feed({ since: 0, until: early })).rejects.toMatchObject(gone);
+});
+
 describe('cursors', () => {
   test('resume after every event, across a checkpoint, a gap and a migration', async () => {
     const world = await archivedWorld({ retainedEntries: 0 });

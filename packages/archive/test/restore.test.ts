@@ -51,7 +51,7 @@ describe('a restore', () => {
     const file = join(world.root, 'restored');
     writeFileSync(file, 'an earlier backup');
     const names = [before, after].map(({ index, time }) => `${time.toISOString()} (index:${index})`);
-    const message = expect.stringContaining(names.join(' and at '));
+    const message = expect.stringContaining(names.join(' and '));
     for (const at of [lost, lostAt])
       await expect(writeBackup(world.directory, file, { at })).rejects.toMatchObject({ ...gone, message });
     for (const at of [0, new Date(0), last + 1, new Date(Date.now() + 60_000)])

@@ -97,15 +97,16 @@ export class Archiver {
     });
     if (page === undefined) this.#closeStream();
     else if (page === null || page.status === rowLogStatuses.compacted) await this.#askAnotherMember();
-    else if (page.status === rowLogStatuses.otherHistory) this.#historyChanged();
+    else if (page.status === rowLogStatuses.otherHistory) this.#historyChanged(page);
     else return this.#store(page, stream);
     return false;
   }
 
   #start(): RowLogRequest {
-    if (this.#skip !== undefined) return { start: this.#skip.start };
+    if (this.#skip?.isNewHistory === true) return { start: this.#skip.start };
     const { clusterUuid, start } = this.#writer.end!;
-    return { clusterUuid, after: start.index, mark: Buffer.from(start.mark, 'base64') };
+    const mark = Buffer.from(start.mark, 'base64');
+    return { start: this.#skip?.start ?? rowLogStarts.after, clusterUuid, after: start.index, mark };
   }
 
   /** Resolves with the address of the member whose log begins first, or with undefined if that is the leader's. */
@@ -144,13 +145,18 @@ export class Archiver {
     }
   }
 
-  #historyChanged(): void {
+  #historyChanged({ clusterUuid }: RowLogPage): void {
+    const own = this.#writer.end?.clusterUuid;
+    const cause =
+      clusterUuid === own
+        ? 'the cluster has restarted with older data'
+        : `it belongs to the cluster with UUID ${own}, but these servers have ${clusterUuid}, so they are another cluster, or one that was restored, healed or restarted empty`;
     this.#closeStream();
     // Following a cluster that has restarted empty would make that the latest state, and tell each consumer to delete its rows.
     if (this.#writer.lastBackup !== undefined && !this.#settings.acceptsHistory)
       throw new RaftError(
         'RAFT_HISTORY_CHANGED',
-        `cannot continue the archive ${this.#settings.directory}: the cluster is another one, or it was restored, healed, or restarted with older or no data; if it has the right rows, run "raft-client archive accept" or acceptCluster`,
+        `cannot continue the archive ${this.#settings.directory}: ${cause}; check the addresses, and only if these servers now have the production data, run "raft-client archive accept" or acceptCluster`,
       );
     this.#others = undefined;
     this.#skip = { start: rowLogStarts.newest, isNewHistory: true };

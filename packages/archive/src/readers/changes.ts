@@ -57,7 +57,7 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
   readonly after?: string | undefined;
   /** Starts at this point, unless `after` is set. Without either, the feed starts with the rows of the oldest backup. */
   readonly since?: Point | undefined;
-  /** Ends after this point. A `gap` that crosses it is included. */
+  /** Ends after this point. A `gap` that crosses it is included. Without `follow`, the archive must reach it. */
   readonly until?: Point | undefined;
   /** Waits for more changes at the end of the archive. Default: false. */
   readonly follow?: boolean | undefined;
@@ -68,7 +68,7 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
 /**
  * Yields the committed changes in an archive, in log order. It needs no connection to the cluster.
  *
- * Throws `RAFT_HISTORY_GONE` if the archive no longer reaches back to `after`, and `RAFT_STORAGE_CORRUPT` at a corrupt or missing
+ * Throws `RAFT_HISTORY_GONE` if the archive lacks `after` or `until`, and `RAFT_STORAGE_CORRUPT` at a corrupt or missing
  * file that no later backup replaces.
  *
  * @example

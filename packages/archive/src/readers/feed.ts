@@ -3,9 +3,9 @@ import { type Catalog, readCatalog } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import type { Backup, Position } from '../files/format.js';
 import { type Cursor, CursorFormat } from './cursor.js';
-import { type AnyPartialChange, EarlyCalls, firstTime } from './early-calls.js';
+import { type AnyPartialChange, EarlyCalls, firstPosition } from './early-calls.js';
 import { loadRows, throwIfAborted } from './load.js';
-import { compare, type Point, rangeAt } from './points.js';
+import { compare, noChangesAt, type Point, rangeAt } from './points.js';
 import { type AnyChange, changeOf, type Rows } from './rows.js';
 import type { Selection } from './selection.js';
 import { readSteps, type Step } from './steps.js';
@@ -81,7 +81,11 @@ export class Feed {
     const start = await this.#start();
     if (start !== undefined && this.#rows === undefined) yield* this.#passBackup(start);
     if (this.#hasEnded) return;
-    for await (const steps of readSteps(this.#catalog.directory, start, { follow, signal, hasBackups: true })) {
+    archive: for await (const steps of readSteps(this.#catalog.directory, start, {
+      follow,
+      signal,
+      hasBackups: true,
+    })) {
       for (const step of steps) {
         if (signal?.aborted === true) return;
         if (this.#resume !== undefined) this.#checkResume(this.#resume, step);
@@ -89,6 +93,8 @@ export class Feed {
         else if (step.kind === 'gap') await this.#lose(step.error);
         else if (step.kind === 'switch' && step.encoding === undefined && this.#rows)
           await this.#lose(notRows(step.index));
+        // A cursor must not pass the backup that has the migration's changes.
+        else if (step.kind === 'switch' && follow !== true && !this.#hasBackupFrom(step.index)) break archive;
         else if (!this.#isLost) {
           let event: AnyEvent | undefined;
           try {
@@ -101,6 +107,14 @@ export class Feed {
         if (this.#hasEnded) return;
       }
     }
+    const end = this.#catalog.ranges.at(-1)!.until;
+    if (signal?.aborted !== true && this.#until !== undefined && compare(end, this.#until.point) < 0)
+      throw noChangesAt(this.#until.point, 'ends', end);
+  }
+
+  #hasBackupFrom(index: LogIndex): boolean {
+    const { history } = this.#backup;
+    return this.#catalog.backups.some((backup) => (backup.history - history || backup.index - index) >= 0);
   }
 
   /** Resolves with the backup to start from, or with undefined to start with the early calls. */
@@ -122,7 +136,10 @@ export class Feed {
         if (await this.#startFrom(start)) return start;
       throw this.#cursorGone();
     }
-    if (since === undefined) return backups[0];
+    if (since === undefined) {
+      this.#checkBegin(backups[0]!);
+      return backups[0];
+    }
     const first = backups.findIndex((backup) => this.#compare(backup, since, backup.history) >= 0);
     for (const start of backups.slice(0, first < 0 ? backups.length : first).toReversed()) {
       this.#backup = start;
@@ -133,7 +150,14 @@ export class Feed {
   }
 
   async #startEarly(): Promise<undefined> {
-    this.#early = new EarlyCalls(this.#selection, this.#backup, await firstTime(this.#catalog.directory, this.#backup));
+    const first = await firstPosition(this.#catalog.directory, this.#backup);
+    this.#checkBegin(first);
+    this.#early = new EarlyCalls(this.#selection, this.#backup, first.time);
+  }
+
+  /** An empty feed would look like a period without changes. */
+  #checkBegin(first: Position): void {
+    if (this.#isPast(first)) throw noChangesAt(this.#until!.point, 'begins', first);
   }
 
   async #startFrom(backup: Backup): Promise<boolean> {

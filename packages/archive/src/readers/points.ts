@@ -18,7 +18,7 @@ export const compare = (position: Position, point: Point): number =>
 
 const isoOf = (time: number): string => new Date(time).toISOString();
 const describePoint = (point: Point): string => (typeof point === 'number' ? `index ${point}` : point.toISOString());
-export const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
+const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
 
 /** Returns the range that has the rows at `point`, if any. Throws if the point could mean two states. */
 export function rangeAt({ ranges, stepsBack }: Catalog, point: Point): Range | undefined {
@@ -46,7 +46,13 @@ export function noRowsAt({ ranges }: Catalog, point: Point | undefined, reached?
   const reason = cause === undefined ? '' : ` (${cause.message})`;
   return new RaftError(
     'RAFT_HISTORY_GONE',
-    `the archive does not have the rows at ${point === undefined ? 'its end' : describePoint(point)}${reason}${nearest.length === 0 ? '' : `; it has them at ${nearest.join(' and at ')}`}`,
+    `the archive does not have the rows at ${point === undefined ? 'its end' : describePoint(point)}${reason}${nearest.length === 0 ? '' : `; the nearest ${nearest.length === 1 ? 'point is' : 'points are'} ${nearest.join(' and ')}`}`,
     { cause },
   );
 }
+
+export const noChangesAt = (until: Point, edge: 'begins' | 'ends', position: Position): RaftError =>
+  new RaftError(
+    'RAFT_HISTORY_GONE',
+    `the archive does not have the changes until ${describePoint(until)}: it ${edge} at ${describePosition(position)}`,
+  );

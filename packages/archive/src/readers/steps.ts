@@ -14,7 +14,7 @@ export type Step =
   | ({ readonly kind: 'checked'; readonly bytes: number } & Position);
 
 export interface StepOptions {
-  /** Yields each backup at its index. The steps then pause wherever a backup is still in progress. */
+  /** Yields each backup at its index. With `follow`, the steps pause at a backup in progress, and without it, they omit that backup. */
   readonly hasBackups?: boolean | undefined;
   readonly follow?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -27,8 +27,7 @@ const FOLLOW_MS = 50;
 const COPY_WAIT_MS = 10_000;
 
 /**
- * Yields what follows the backup `start`, or everything, in log order. The sequence does not depend on when the files are read,
- * which is what makes a cursor work.
+ * Yields what follows the backup `start`, or everything, in log order.
  */
 export function readSteps(
   directory: string,
@@ -157,7 +156,7 @@ class StepReader {
     while (later?.pendingBackup === pendingBackup) later = await after(later.number);
     if (later?.backup?.number === pendingBackup) return [...backups, later.backup];
     // If the header that would tell is corrupt, continue up to it, and report it there.
-    return later === undefined && corruption === undefined ? undefined : backups;
+    return later === undefined && corruption === undefined && this.#options.follow === true ? undefined : backups;
   }
 
   #replaced(): Error {

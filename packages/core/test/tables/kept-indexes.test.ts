@@ -22,7 +22,7 @@ const second = after(first, 2, { migrate: { a: migrate } });
 
 /** One member without a node. Each row takes a whole slice, and background work continues only in `step`. */
 function memberOf(release: object, rows = 5) {
-  const state = new VersionedState(chainBefore({ previous: release } as never));
+  const state = new VersionedState(chainBefore({ previous: release }));
   const deferred: (() => void)[] = [];
   const problems: string[] = [];
   let now = 0;
@@ -80,7 +80,7 @@ test.each([
   ['dropping the table', after(after(first, 2, { tables: { b: table() }, migrate: { a: 'drop' } }), 3), ''],
 ])('a switch builds an index again if %s changes one value', async (_, release, expected) => {
   const member = memberOf(release);
-  const version = chainBefore({ previous: release } as never).length;
+  const version = chainBefore({ previous: release }).length;
   member.write((db) => db.a.set('x', { n: -9 }));
   await member.rehearse(version);
   member.switchTo(version);

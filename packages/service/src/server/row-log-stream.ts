@@ -43,7 +43,7 @@ export class RowLogStream {
   readonly #start: kvV1.RowLogRequest.Start;
   readonly #clock: Clock;
   readonly #ownCommand: OwnCommand;
-  readonly #mark: Mark;
+  #mark: Mark;
   #clusterUuid: string;
   #index: LogIndex;
   #status: kvV1.RowLogResponse.Status | undefined;
@@ -54,7 +54,7 @@ export class RowLogStream {
     this.#start = start;
     this.#clock = clock;
     this.#ownCommand = ownCommand;
-    this.#mark = decodeMark(start === rowLogStarts.after ? mark : new Uint8Array());
+    this.#mark = decodeMark(mark);
     this.#clusterUuid = clusterUuid;
     this.#index = after;
   }
@@ -92,13 +92,21 @@ export class RowLogStream {
   }
 
   async #open(log: AppliedLog, appliedIndex: LogIndex): Promise<kvV1.RowLogResponse.Status> {
+    if (this.#start === rowLogStarts.after) return this.#check(log, appliedIndex);
+    // An archive that skips compacted entries must still stay in its history.
+    if (this.#index > 0 && (await this.#check(log, appliedIndex)) === rowLogStatuses.otherHistory)
+      return rowLogStatuses.otherHistory;
+    this.#clusterUuid = log.raft.clusterUuid;
+    this.#index = this.#start === rowLogStarts.oldest ? log.raft.firstIndex - 1 : appliedIndex;
+    this.#mark = decodeMark(new Uint8Array());
+    return this.#check(log, appliedIndex);
+  }
+
+  /** Compares the position with the log, and completes its mark. */
+  async #check(log: AppliedLog, appliedIndex: LogIndex): Promise<kvV1.RowLogResponse.Status> {
     const { raft } = log;
     const mark = this.#mark;
-    if (this.#start !== rowLogStarts.after) {
-      this.#clusterUuid = raft.clusterUuid;
-      this.#index = this.#start === rowLogStarts.oldest ? raft.firstIndex - 1 : appliedIndex;
-    }
-    if (this.#index > appliedIndex) return rowLogStatuses.otherHistory;
+    if (raft.clusterUuid !== this.#clusterUuid || this.#index > appliedIndex) return rowLogStatuses.otherHistory;
     const term = raft.termAt(this.#index);
     const [last] = (await log.entries(this.#index, 1)) ?? [];
     const [timeEntry] = (await log.entries(mark.timeIndex, 1)) ?? [];
