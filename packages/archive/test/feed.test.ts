@@ -2,7 +2,7 @@ import { cpSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaceCall } from '../../../tests/support/file-faults.js';
-import { type ChangesOptions, readChanges } from '../src/index.js';
+import { acceptCluster, type ChangesOptions, readChanges } from '../src/index.js';
 import { centsShop, longNote } from './shop.js';
 import { archivedWorld, collect, DAY_MS, flipBit, follow, gone, invalid, World } from './support.js';
 
@@ -76,6 +76,32 @@ test('until fails instead of yielding an incomplete feed', async () => {
   expect(await world.feed({ until: index })).toEqual(['initial a:->1', 'call a:1>2']);
   await expect(world.feed({ until: early })).rejects.toMatchObject(gone);
   await expect(world.feed({ since: 0, until: early })).rejects.toMatchObject(gone);
+  await expect(world.feed({ since: index, until: index - 1 })).rejects.toMatchObject(invalid);
+  await expect(world.feed({ since: Date.now() })).rejects.toThrow('looks like a time');
+});
+
+test('a period before the first backup fails if the log has only a part of it', async () => {
+  const world = await World.start({ retainedEntries: 0 });
+  const since = world.moment();
+  await world.call('put', 'a', 1);
+  await world.node.snapshot();
+  world.moment();
+  await world.call('put', 'a', 2);
+  const until = world.moment();
+  await world.sync();
+  await expect(world.feed({ since, until })).rejects.toMatchObject(gone);
+  expect(await world.feed({ since: 0, until })).toEqual(['call']);
+});
+
+test('an index after the end belongs to the newest history', async () => {
+  const world = await World.start();
+  for (let price = 1; price <= 20; price++) await world.call('put', 'lost', price);
+  await world.sync();
+  await world.replace();
+  await world.call('put', 'a', 1);
+  await acceptCluster(world.client, world.directory);
+  const { index } = (await world.events()).at(-1)!;
+  expect(await world.feed({ since: index + 1 })).toEqual([]);
 });
 
 describe('cursors', () => {

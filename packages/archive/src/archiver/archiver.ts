@@ -70,6 +70,8 @@ export class Archiver {
           if ((await this.#step()) && this.#settings.once) return;
         } catch (error) {
           this.#closeStream();
+          // The members that were down may return with the entries.
+          if (this.#skip?.isNewHistory === false) this.#skip = undefined;
           this.#throwOrWarn(error);
           await pause(RETRY_MS, signal);
         }
@@ -130,7 +132,6 @@ export class Archiver {
 
   /** Members compact at different times, so a gap is declared only if none has the next entry. */
   async #askAnotherMember(): Promise<void> {
-    const { logger } = this.#settings;
     this.#closeStream();
     if (this.#skip !== undefined) return;
     this.#others ??= await this.#addresses();
@@ -139,9 +140,6 @@ export class Archiver {
     else {
       this.#others = undefined;
       this.#skip = { start: rowLogStarts.newest, isNewHistory: false };
-      const { index } = this.#writer.end!.start;
-      const message = `the archive has a gap: the cluster has compacted the entries after index ${index}; to avoid that, keep the archiver running, or raise retainedEntries and retainedBytes`;
-      logger('warn', message, { event: 'archive_gap', index });
     }
   }
 
@@ -167,6 +165,7 @@ export class Archiver {
     // An archive that already has rows still gets those before the switch to logged commands.
     if (!page.logsRows && (skip !== undefined || writer.backups.length === 0)) throw notRows();
     if (skip?.isNewHistory === true && this.#backup !== undefined) await this.#endBackup(undefined);
+    if (skip?.isNewHistory === false) this.#warnOfGap();
     if (skip !== undefined) await writer.skipTo(page, skip.isNewHistory);
     this.#skip = undefined;
     // A member that lacked the previous position may have this one.
@@ -189,6 +188,12 @@ export class Archiver {
     if (!this.#isBackupDue()) return true;
     if (performance.now() >= this.#nextBackupAt) await this.#beginBackup(page);
     return false;
+  }
+
+  #warnOfGap(): void {
+    const { index } = this.#writer.end!.start;
+    const message = `the archive has a gap: the cluster has compacted the entries after index ${index}; to avoid that, keep the archiver running, or raise retainedEntries and retainedBytes`;
+    this.#settings.logger('warn', message, { event: 'archive_gap', index });
   }
 
   #isBackupDue(): boolean {

@@ -20,6 +20,8 @@ export interface Catalog {
   /** A header describes these, but their files are missing or truncated. */
   readonly lostBackups: readonly Backup[];
   readonly ranges: readonly Range[];
+  /** The oldest segment begins after this index. */
+  readonly startIndex: LogIndex;
   readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
   readonly newest: { readonly segment: Segment; readonly end: SegmentEnd } | undefined;
 }
@@ -100,7 +102,15 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
   }
   const newest = last && { segment: last, end: await findEnd(directory, last) };
   if (newest !== undefined) stretches.at(-1)!.until = newest.end;
-  return { directory, backups, lostBackups, ranges: rangesOf(backups, stretches), stepsBack, newest };
+  return {
+    directory,
+    backups,
+    lostBackups,
+    ranges: rangesOf(backups, stretches),
+    startIndex: stretches[0]?.from ?? 0,
+    stepsBack,
+    newest,
+  };
 }
 
 function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Range[] {

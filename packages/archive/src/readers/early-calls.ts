@@ -1,5 +1,5 @@
 import { applyChange, isPatch, keyOf, LogTime, tableOf } from '@raft/core/internal';
-import type { Backup, Position } from '../files/format.js';
+import type { Backup } from '../files/format.js';
 import { type Encoding, toRowEntry } from './row-entry.js';
 import { type AnyChange, changeOf } from './rows.js';
 import type { Selection } from './selection.js';
@@ -7,16 +7,14 @@ import { readSteps } from './steps.js';
 
 export type AnyPartialChange = AnyChange & { readonly patch?: unknown };
 
-/** Where the archive begins. If compaction has separated the oldest calls from their time entry, this has the next known time. */
-export async function firstPosition(directory: string, backup: Backup): Promise<Position> {
-  let index: number | undefined;
+/** Compaction may have separated the oldest calls from their time entry. The next time is then the closest that is known. */
+export async function firstTime(directory: string, backup: Backup): Promise<number> {
   for await (const steps of readSteps(directory, undefined, {}))
     for (const step of steps) {
-      if (step.index > backup.index) return { index: index ?? backup.index, time: backup.time };
-      index ??= step.index;
-      if (step.kind === 'time') return { index, time: step.time };
+      if (step.index > backup.index) return backup.time;
+      if (step.kind === 'time') return step.time;
     }
-  return { index: index ?? backup.index, time: backup.time };
+  return backup.time;
 }
 
 /** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */

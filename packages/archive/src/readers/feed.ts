@@ -3,9 +3,9 @@ import { type Catalog, readCatalog } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import type { Backup, Position } from '../files/format.js';
 import { type Cursor, CursorFormat } from './cursor.js';
-import { type AnyPartialChange, EarlyCalls, firstPosition } from './early-calls.js';
+import { type AnyPartialChange, EarlyCalls, firstTime } from './early-calls.js';
 import { loadRows, throwIfAborted } from './load.js';
-import { compare, noChangesAt, type Point, rangeAt } from './points.js';
+import { type Bound, boundOf, compare, noChangesAt, type Point } from './points.js';
 import { type AnyChange, changeOf, type Rows } from './rows.js';
 import type { Selection } from './selection.js';
 import { readSteps, type Step } from './steps.js';
@@ -30,12 +30,6 @@ export interface FeedOptions {
   readonly until?: Point | undefined;
   readonly follow?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
-}
-
-/** A point, and its history if that is known. */
-interface Bound {
-  readonly point: Point;
-  readonly history: number | undefined;
 }
 
 /**
@@ -64,15 +58,13 @@ export class Feed {
 
   constructor(catalog: Catalog, selection: Selection, options: FeedOptions) {
     const { after, since, until } = options;
-    const boundOf = (point: Point | undefined): Bound | undefined =>
-      point === undefined ? undefined : { point, history: rangeAt(catalog, point)?.backups[0]!.history };
     this.#catalog = catalog;
     this.#selection = selection;
     this.#options = options;
     this.#cursors = new CursorFormat(selection);
     this.#resume = after === undefined ? undefined : this.#cursors.decode(after);
-    this.#since = after === undefined ? boundOf(since) : undefined;
-    this.#until = boundOf(until);
+    this.#since = after === undefined ? boundOf(catalog, since) : undefined;
+    this.#until = boundOf(catalog, until);
     this.#backup = catalog.backups[0]!;
   }
 
@@ -150,7 +142,12 @@ export class Feed {
   }
 
   async #startEarly(): Promise<undefined> {
-    const first = await firstPosition(this.#catalog.directory, this.#backup);
+    const { directory, startIndex } = this.#catalog;
+    const first = { index: startIndex + 1, time: await firstTime(directory, this.#backup) };
+    const since = this.#since?.point ?? 0;
+    // Without the `initial` rows, nothing would tell that earlier calls are missing. Index 0 asks for whatever there is.
+    if (startIndex > 0 && since !== 0 && compare(first, since) > 0 && this.#isPast(this.#backup))
+      throw noChangesAt(since, 'begins', first);
     this.#checkBegin(first);
     this.#early = new EarlyCalls(this.#selection, this.#backup, first.time);
   }

@@ -20,8 +20,19 @@ const isoOf = (time: number): string => new Date(time).toISOString();
 const describePoint = (point: Point): string => (typeof point === 'number' ? `index ${point}` : point.toISOString());
 const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
 
+/** Events report their times as numbers, which are easy to pass where a number means an index. */
+function checkIndex({ ranges }: Catalog, index: LogIndex): void {
+  const looksLikeTime = index >= 1e12 && index < 1e13;
+  if (looksLikeTime && ranges.every(({ until }) => Math.abs(until.index - index) > 1e11))
+    throw new InvalidArgumentError(
+      `invalid index ${index}: it looks like a time in milliseconds; pass a time as a Date`,
+    );
+}
+
 /** Returns the range that has the rows at `point`, if any. Throws if the point could mean two states. */
-export function rangeAt({ ranges, stepsBack }: Catalog, point: Point): Range | undefined {
+export function rangeAt(catalog: Catalog, point: Point): Range | undefined {
+  const { ranges, stepsBack } = catalog;
+  if (typeof point === 'number') checkIndex(catalog, point);
   const step = stepsBack.find(({ from, to }) => point instanceof Date && to <= +point && +point < from);
   if (step !== undefined)
     throw new InvalidArgumentError(
@@ -35,6 +46,19 @@ export function rangeAt({ ranges, stepsBack }: Catalog, point: Point): Range | u
   throw new InvalidArgumentError(
     `${describePoint(point)} occurred before and after the cluster was replaced: from ${spans.join(', and from ')}; use ${typeof point === 'number' ? 'a time' : 'an index'} instead`,
   );
+}
+
+/** A point, and its history if that is known. */
+export interface Bound {
+  readonly point: Point;
+  readonly history: number | undefined;
+}
+
+/** An index that no range has, such as the next one, belongs to the newest history that began before it. */
+export function boundOf(catalog: Catalog, point: Point | undefined): Bound | undefined {
+  if (point === undefined) return undefined;
+  const isBefore = ({ backups }: Range): boolean => typeof point === 'number' && backups[0]!.index <= point;
+  return { point, history: (rangeAt(catalog, point) ?? catalog.ranges.findLast(isBefore))?.backups[0]!.history };
 }
 
 /** `reached` is where a replay has ended before `point`, although the headers have promised more. */
@@ -51,8 +75,8 @@ export function noRowsAt({ ranges }: Catalog, point: Point | undefined, reached?
   );
 }
 
-export const noChangesAt = (until: Point, edge: 'begins' | 'ends', position: Position): RaftError =>
+export const noChangesAt = (point: Point, edge: 'begins' | 'ends', position: Position): RaftError =>
   new RaftError(
     'RAFT_HISTORY_GONE',
-    `the archive does not have the changes until ${describePoint(until)}: it ${edge} at ${describePosition(position)}`,
+    `the archive does not have the changes at ${describePoint(point)}: it ${edge} at ${describePosition(position)}`,
   );

@@ -23,6 +23,7 @@ export interface StepOptions {
 /** The steps of a whole page would live long enough to reach the old generation of the heap. */
 const BATCH_STEPS = 64;
 const FOLLOW_MS = 50;
+const LIST_MS = 1000;
 /** A tool that copies an archive may finish the files in any order. A follower waits this long before it declares one lost. */
 const COPY_WAIT_MS = 10_000;
 
@@ -48,6 +49,7 @@ class StepReader {
   #backupNumber: number;
   /** Why the last segment has ended early. */
   #error: Error | undefined;
+  #listsAt = 0;
   #upcoming: Backup[] = [];
   #steps: Step[] = [];
 
@@ -98,15 +100,25 @@ class StepReader {
 
   /** Resolves with the first later segment that has a valid header. */
   async #segmentAfter(current: number, onError: (error: unknown) => undefined): Promise<Segment | undefined> {
+    const read = async (number: number): Promise<Segment | undefined> => {
+      const reader = await SegmentReader.open(this.#directory, number).catch((error: unknown) => {
+        this.#listsAt = 0;
+        return onError(error);
+      });
+      await reader?.close();
+      return reader?.segment;
+    };
+    // A directory can have thousands of segments, so list it only if the next number is unusable, and not at every poll.
+    const next = await read(current + 1);
+    if (next !== undefined || (this.#options.follow === true && performance.now() < this.#listsAt)) return next;
     const numbers = await listNumbers(this.#directory, 'log');
     // The newest segment never expires.
     if ((numbers.at(-1) ?? 0) < current) throw this.#replaced();
     for (const number of numbers) {
-      if (number <= current) continue;
-      const reader = await SegmentReader.open(this.#directory, number).catch(onError);
-      await reader?.close();
-      if (reader !== undefined) return reader.segment;
+      const segment = number > current ? await read(number) : undefined;
+      if (segment !== undefined) return segment;
     }
+    this.#listsAt = performance.now() + LIST_MS;
     return undefined;
   }
 

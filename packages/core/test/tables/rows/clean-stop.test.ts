@@ -26,6 +26,17 @@ test('clean stops keep the row entries, and the restarts replay none of them', a
   expect(await t.read('1', count)).toBe(12_020);
 });
 
+test('large rows after a restart do not make the kept entries look large', async () => {
+  const t = await start();
+  await t.write(30_000);
+  for (const calls of [1, 200]) {
+    await t.restart('1', rows());
+    await t.write(calls, (db) => void db.b.set(String(add(db)), { text: 'x'.repeat(20_000) }));
+  }
+  await t.restart('1', rows());
+  expect(t.status().firstIndex).toBe(1);
+});
+
 test('a requested snapshot erases the entries that a stop has kept', async () => {
   const t = await start({ retainedEntries: 0 });
   await t.write(100);
