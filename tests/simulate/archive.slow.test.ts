@@ -33,7 +33,7 @@ const cases: Record<string, Choices & { reaches: readonly string[] }> = {
     codec: 'json',
     migrations: [],
     bulkRows: 10,
-    steps: ['replaceCluster', 'expire'],
+    steps: ['replaceCluster', 'compactOften', 'expire'],
     reaches: ['gap', 'restored node'],
   },
 };

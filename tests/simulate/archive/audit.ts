@@ -236,8 +236,9 @@ export async function audit(world: World): Promise<FeedEvent[]> {
   await checkInterval(world, draw, status, {}, feed);
 
   matchState(model, await reader.rows(undefined, {}), [model.position], {}, 'the restore of the latest state');
-  for (let round = 0; round < 24; round++)
-    await checkRestore(world, draw, status, feed, drawPoint(draw, model, status, feed), round < 2);
+  const nodes = (): number => world.counts.get('restored node') ?? 0;
+  for (let round = 0, goal = nodes() + 1; round < 24; round++)
+    await checkRestore(world, draw, status, feed, drawPoint(draw, model, status, feed), nodes() < goal);
   const last = model.calls.at(-1)!;
   for (const consumer of consumers) {
     const hasFinished = (): boolean => consumer.failure !== undefined || consumer.hasReceived(last);

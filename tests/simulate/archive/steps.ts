@@ -125,19 +125,31 @@ async function compactSaved(world: World): Promise<void> {
   await world.catchUp();
 }
 
+/** Causes a gap. The next step may begin before the archiver has noticed it. */
 async function compactAll(world: World): Promise<void> {
   const { cluster, draw, plan } = world;
-  if (draw.chance(0.7)) await world.stopArchiver();
+  await world.stopArchiver();
   world.allowLoss();
   await world.settle(['fill', 'bulk', plan.bulkRows]);
-  await world.underLoad(async () => {
-    for (let rounds = draw.integer(1, 3); rounds > 0; rounds--) {
-      await sleep(draw.integer(0, 100));
-      for (const node of cluster.nodes) await compact(node, draw.pick([0, 0, 5]));
-    }
-  });
+  await world.write();
+  await waitForFollowers(world);
+  for (const node of cluster.nodes) await compact(node, draw.pick([0, 3]));
   if (draw.chance(0.3)) await world.crashArchiver({ once: true });
   if (draw.chance(0.7)) await world.catchUp();
+}
+
+/** Compaction races with the archiver, also during its backups. */
+async function compactOften(world: World): Promise<void> {
+  const { cluster, draw } = world;
+  if (!world.isArchiving) world.startArchiver({ backupEveryMs: 0 });
+  world.allowLoss();
+  await world.underLoad(async () => {
+    for (let rounds = draw.integer(2, 6); rounds > 0; rounds--) {
+      await sleep(draw.integer(0, 150));
+      for (const node of cluster.nodes) await compact(node, draw.pick([0, 5, 20]));
+    }
+  });
+  await world.catchUp();
 }
 
 /** Deploys the next version, one member at a time. */
@@ -167,8 +179,8 @@ async function migrate(world: World): Promise<void> {
 
 async function crashArchiver(world: World): Promise<void> {
   await world.underLoad(async () => {
-    for (let crashes = world.draw.integer(1, 4); crashes > 0; crashes--)
-      await world.crashArchiver(world.draw.pick([{ backupEveryMs: 0 }, { once: true }]));
+    for (let left = world.draw.integer(3, 6); left > 0; left--)
+      await world.crashArchiver(left % 3 === 0 ? { once: true } : { backupEveryMs: 0 });
   });
 }
 
@@ -330,6 +342,7 @@ async function expire(world: World): Promise<void> {
 
 export const steps = {
   compactAll,
+  compactOften,
   compactSaved,
   compactSome,
   crashArchiver,
