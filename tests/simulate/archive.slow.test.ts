@@ -9,7 +9,7 @@ const cases: Record<string, Choices & { reaches: readonly string[] }> = {
     codec: 'structured',
     migrations: ['rename'],
     bulkRows: 10,
-    steps: ['killLeader', 'partition', 'compactSome', 'migrate', 'compactAll', 'wrongLeaderClock'],
+    steps: ['killLeader', 'partition', 'compactSome', 'wrongLeaderClock', 'migrate', 'compactAll'],
     reaches: ['gap', 'migration: rename'],
   },
   'migrations, large differences and crashes': {
