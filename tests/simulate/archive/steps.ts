@@ -33,11 +33,12 @@ export async function startCluster(world: World, version: number, restoreFrom?: 
   await waitForVersion(world, version);
 }
 
-/** Resolves with the last index that the node may delete. */
+/** Resolves with the last index that this has deleted. */
 async function compact(node: Node, retainedEntries: number): Promise<number> {
   const settings = node.configure();
   node.configure({ retainedEntries });
   const { index } = await node.snapshot({ timeoutMs: 60_000 });
+  await until(() => node.status().firstIndex > index - retainedEntries, 'the compaction');
   node.configure(settings);
   return index - retainedEntries;
 }
