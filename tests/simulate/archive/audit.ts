@@ -135,6 +135,8 @@ async function checkInterval(
   const [name, point] = [draw.pick(['since', 'until']), drawPoint(draw, model, status, feed)];
   const options = { ...selection, [name]: point };
   const { events, error } = await world.reader.events(options);
+  const precedesArchive = name === 'until' && feed.every((event) => distance(event, point) > 0);
+  if (codeOf(error) === 'RAFT_HISTORY_GONE' && precedesArchive) return world.count('missing point');
   if (codeOf(error) === 'RAFT_INVALID_ARGUMENT' && mayBeAmbiguous(model, point)) return world.count('ambiguous point');
   if (error !== undefined) throw new Error(`cannot read the feed with ${describe(options)}`, { cause: error });
   assert(!isAmbiguous(model, status, feed, point), `the feed has accepted ${describe(options)}`);
