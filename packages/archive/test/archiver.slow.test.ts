@@ -97,7 +97,13 @@ describe('a backup in progress', () => {
     await expect.poll(() => seen).toEqual(['initial a:->1', 'checkpoint', 'call a:1>2']);
     await world.call('put', 'a', 3);
     await world.sync();
-    expect(await world.feed({ after: events.at(-1)!.cursor })).toEqual(['call a:2>3']);
+    const after = events.at(-1)!.cursor;
+    const [next] = await world.events({ after });
+    expect(describeEvent(next!)).toBe('call a:2>3');
+    // Neither cursor needs the backup before the one that was in progress.
+    await world.sync({ keepMs: 0 });
+    expect(await world.feed({ after })).toEqual(['call a:2>3']);
+    expect(await world.feed({ after: next!.cursor })).toEqual([]);
   });
 
   test('of a migration is not passed by a cursor', async () => {

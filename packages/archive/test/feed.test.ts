@@ -1,10 +1,10 @@
-import { cpSync, renameSync } from 'node:fs';
+import { cpSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaceCall } from '../../../tests/support/file-faults.js';
 import { acceptCluster, type ChangesOptions, readChanges } from '../src/index.js';
 import { centsShop, longNote } from './shop.js';
-import { archivedWorld, collect, DAY_MS, flipBit, follow, gone, invalid, World } from './support.js';
+import { archivedWorld, collect, DAY_MS, flipBit, follow, gone, intercept, invalid, World } from './support.js';
 
 /** Each cursor must yield exactly the events after its own. */
 async function expectResumable(world: World, options: ChangesOptions = {}): Promise<void> {
@@ -93,15 +93,44 @@ test('a period before the first backup fails if the log has only a part of it', 
   expect(await world.feed({ since: 0, until })).toEqual(['call']);
 });
 
-test('an index after the end belongs to the newest history', async () => {
-  const world = await World.start();
-  for (let price = 1; price <= 20; price++) await world.call('put', 'lost', price);
+test('an index belongs to the history that has it, or else to the newest', async () => {
+  const world = await World.start({ retainedEntries: 0 });
+  for (let price = 1; price <= 20; price++) await world.call('put', 'old', price);
+  await world.node.snapshot();
+  const early = await world.call('put', 'old', 21);
+  await world.call('put', 'old', 22);
   await world.sync();
   await world.replace();
   await world.call('put', 'a', 1);
   await acceptCluster(world.client, world.directory);
   const { index } = (await world.events()).at(-1)!;
   expect(await world.feed({ since: index + 1 })).toEqual([]);
+  expect(await world.feed({ since: early })).toEqual(['call', 'call', 'initial old:->22', 'gap a:->1 old:22>-']);
+  await expect(world.feed({ since: world.moment() })).rejects.toMatchObject(gone);
+});
+
+test('a period before the first backup fails if it has a gap', async () => {
+  const world = await World.start({ retainedEntries: 0 });
+  const since = world.moment();
+  await world.call('put', 'a', 1);
+  const beforeGap = world.moment();
+  await world.call('put', 'a', 2);
+  const failing = intercept(world.client, { backup: () => expect.unreachable('no backup') });
+  await expect(world.sync({}, failing)).rejects.toThrow('no backup');
+  await world.call('put', 'a', 3);
+  const until = world.moment();
+  await world.node.snapshot();
+  await world.sync();
+  await expect(world.feed({ since, until })).rejects.toThrow('it has a gap');
+  expect(await world.feed({ since, until: beforeGap })).toEqual(['call']);
+});
+
+test('a lost backup after a version switch fails the feed', async () => {
+  const world = await archivedWorld();
+  await world.deploy(centsShop, 2);
+  await world.sync();
+  rmSync(world.files('backup').at(-1)!);
+  await expect(world.feed()).rejects.toMatchObject({ code: 'RAFT_STORAGE_CORRUPT' });
 });
 
 describe('cursors', () => {

@@ -20,8 +20,8 @@ export interface Catalog {
   /** A header describes these, but their files are missing or truncated. */
   readonly lostBackups: readonly Backup[];
   readonly ranges: readonly Range[];
-  /** The oldest segment begins after this index. */
-  readonly startIndex: LogIndex;
+  /** Each has entries after `from` and up to `through`, perhaps with gaps. */
+  readonly histories: readonly { readonly number: number; readonly from: LogIndex; readonly through: LogIndex }[];
   readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
   readonly newest: { readonly segment: Segment; readonly end: SegmentEnd } | undefined;
 }
@@ -107,10 +107,17 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
     backups,
     lostBackups,
     ranges: rangesOf(backups, stretches),
-    startIndex: stretches[0]?.from ?? 0,
+    histories: historiesOf(stretches),
     stepsBack,
     newest,
   };
+}
+
+function historiesOf(stretches: readonly Stretch[]): Catalog['histories'] {
+  const histories = new Map<number, Catalog['histories'][number]>();
+  for (const { from, history, until } of stretches)
+    histories.set(history, { number: history, from: histories.get(history)?.from ?? from, through: until.index });
+  return [...histories.values()];
 }
 
 function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Range[] {

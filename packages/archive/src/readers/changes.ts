@@ -1,4 +1,4 @@
-import { AbortedError, InvalidArgumentError, type LogIndex } from '@raft/core';
+import { AbortedError, type LogIndex } from '@raft/core';
 import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
 import { openArchive } from '../files/catalog.js';
 import { checkTables } from './check-tables.js';
@@ -99,9 +99,6 @@ export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & str
   checkOptional('follow', options.follow, 'boolean');
   checkPoint('since', options.since);
   checkPoint('until', options.until);
-  const { since, until } = options;
-  if (typeof since === typeof until && Number(since) > Number(until))
-    throw new InvalidArgumentError('since must not be after until');
   const selection = new Selection(options);
   const catalog = await openArchive(directory);
   if (options.after === undefined) await checkTables(catalog, selection);

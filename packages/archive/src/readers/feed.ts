@@ -5,7 +5,8 @@ import type { Backup, Position } from '../files/format.js';
 import { type Cursor, CursorFormat } from './cursor.js';
 import { type AnyPartialChange, EarlyCalls, firstTime } from './early-calls.js';
 import { loadRows, throwIfAborted } from './load.js';
-import { type Bound, boundOf, compare, noChangesAt, type Point } from './points.js';
+import { Period } from './period.js';
+import type { Point } from './points.js';
 import { type AnyChange, changeOf, type Rows } from './rows.js';
 import type { Selection } from './selection.js';
 import { readSteps, type Step } from './steps.js';
@@ -41,13 +42,14 @@ export class Feed {
   readonly #selection: Selection;
   readonly #options: FeedOptions;
   readonly #cursors: CursorFormat;
-  readonly #until: Bound | undefined;
-  /** Each is cleared once the feed has reached it. */
-  #since: Bound | undefined;
+  readonly #period: Period;
+  /** Cleared once the feed has reached it. */
   #resume: Cursor | undefined;
   /** Undefined before the `initial` rows. */
   #rows: Rows | undefined;
   #early: EarlyCalls | undefined;
+  /** Where the early calls have a gap within the period. Only the `initial` rows would make up for it. */
+  #earlyGap: Position | undefined;
   /** The last backup that the rows have passed, or without rows, the first one ahead. */
   #backup: Backup;
   /** The rows are at this index. */
@@ -63,26 +65,22 @@ export class Feed {
     this.#options = options;
     this.#cursors = new CursorFormat(selection);
     this.#resume = after === undefined ? undefined : this.#cursors.decode(after);
-    this.#since = after === undefined ? boundOf(catalog, since) : undefined;
-    this.#until = boundOf(catalog, until);
+    this.#period = new Period(catalog, after === undefined ? since : undefined, until);
     this.#backup = catalog.backups[0]!;
   }
 
   async *run(): AsyncGenerator<AnyEvent, void> {
     const { follow, signal } = this.#options;
+    const { directory } = this.#catalog;
     const start = await this.#start();
     if (start !== undefined && this.#rows === undefined) yield* this.#passBackup(start);
     if (this.#hasEnded) return;
-    archive: for await (const steps of readSteps(this.#catalog.directory, start, {
-      follow,
-      signal,
-      hasBackups: true,
-    })) {
+    archive: for await (const steps of readSteps(directory, start, { follow, signal, hasBackups: true })) {
       for (const step of steps) {
         if (signal?.aborted === true) return;
         if (this.#resume !== undefined) this.#checkResume(this.#resume, step);
         if (step.kind === 'backup') yield* this.#passBackup(step.backup);
-        else if (step.kind === 'gap') await this.#lose(step.error);
+        else if (step.kind === 'gap') await this.#lose(step.error, step.index);
         else if (step.kind === 'switch' && step.encoding === undefined && this.#rows)
           await this.#lose(notRows(step.index));
         // A cursor must not pass the backup that has the migration's changes.
@@ -96,43 +94,29 @@ export class Feed {
           }
           if (event !== undefined && this.#isWanted(event)) yield event;
         }
-        if (this.#hasEnded) return;
+        if (this.#hasEnded) break archive;
       }
     }
-    const end = this.#catalog.ranges.at(-1)!.until;
-    if (signal?.aborted !== true && this.#until !== undefined && compare(end, this.#until.point) < 0)
-      throw noChangesAt(this.#until.point, 'ends', end);
+    if (signal?.aborted === true) return;
+    if (!this.#hasEnded) this.#period.checkEnd();
+    else if (this.#rows === undefined && this.#earlyGap !== undefined) throw this.#period.gapAfter(this.#earlyGap);
   }
 
+  /** A backup whose file is lost counts, so that the feed reaches it and reports that. */
   #hasBackupFrom(index: LogIndex): boolean {
-    const { history } = this.#backup;
-    return this.#catalog.backups.some((backup) => (backup.history - history || backup.index - index) >= 0);
+    const [{ backups, lostBackups }, { history }] = [this.#catalog, this.#backup];
+    return [...backups, ...lostBackups].some((backup) => (backup.history - history || backup.index - index) >= 0);
   }
 
   /** Resolves with the backup to start from, or with undefined to start with the early calls. */
   async #start(): Promise<Backup | undefined> {
-    const { backups, lostBackups, ranges } = this.#catalog;
-    const [resume, since] = [this.#resume, this.#since];
-    if (resume !== undefined) {
-      const backup =
-        backups.find(({ id }) => id === (resume.backup || resume.next)) ??
-        lostBackups.find(({ id }) => id === resume.backup);
-      if (backup === undefined) throw this.#cursorGone();
-      this.#backup = backup;
-      if (resume.backup === '') return resume.offset > 0 ? backup : this.#startEarly();
-      // An earlier backup of the same range leads to the same rows.
-      const leadsThere = ({ history, number }: Backup): boolean =>
-        history === backup.history && number <= backup.number;
-      const range = ranges.findLast((each) => each.backups.some(leadsThere) && each.until.index >= backup.index);
-      for (const start of range?.backups.filter(leadsThere).toReversed() ?? [])
-        if (await this.#startFrom(start)) return start;
-      throw this.#cursorGone();
+    const [{ backups }, period] = [this.#catalog, this.#period];
+    if (this.#resume !== undefined) return this.#startAtCursor(this.#resume);
+    if (!period.hasSince) {
+      period.checkBegin(this.#backup, this.#backup.history);
+      return this.#backup;
     }
-    if (since === undefined) {
-      this.#checkBegin(backups[0]!);
-      return backups[0];
-    }
-    const first = backups.findIndex((backup) => this.#compare(backup, since, backup.history) >= 0);
+    const first = backups.findIndex((backup) => !period.isBefore(backup, backup.history));
     for (const start of backups.slice(0, first < 0 ? backups.length : first).toReversed()) {
       this.#backup = start;
       if (await this.#startFrom(start)) return start;
@@ -141,20 +125,35 @@ export class Feed {
     return this.#startEarly();
   }
 
-  async #startEarly(): Promise<undefined> {
-    const { directory, startIndex } = this.#catalog;
-    const first = { index: startIndex + 1, time: await firstTime(directory, this.#backup) };
-    const since = this.#since?.point ?? 0;
-    // Without the `initial` rows, nothing would tell that earlier calls are missing. Index 0 asks for whatever there is.
-    if (startIndex > 0 && since !== 0 && compare(first, since) > 0 && this.#isPast(this.#backup))
-      throw noChangesAt(since, 'begins', first);
-    this.#checkBegin(first);
-    this.#early = new EarlyCalls(this.#selection, this.#backup, first.time);
+  async #startAtCursor(resume: Cursor): Promise<Backup | undefined> {
+    const { backups, lostBackups, ranges } = this.#catalog;
+    const backup =
+      backups.find(({ id }) => id === (resume.backup || resume.next)) ??
+      lostBackups.find(({ id }) => id === resume.backup);
+    if (backup === undefined) throw this.#cursorGone();
+    this.#backup = backup;
+    if (resume.backup === '') return resume.offset > 0 ? backup : this.#startEarly();
+    // An earlier backup of the same range leads to the same rows. So does a later one that was in progress when the cursor passed it.
+    const leadsThere = ({ history, number }: Backup): boolean => history === backup.history && number <= backup.number;
+    const range = ranges.findLast((each) => each.backups.some(leadsThere) && each.until.index >= backup.index);
+    const passed = backups.filter(
+      ({ history, index, number }) => history === backup.history && number > backup.number && index < resume.index,
+    );
+    for (const start of [...(range?.backups.filter(leadsThere).toReversed() ?? []), ...passed]) {
+      if (start.number > backup.number) this.#backup = start;
+      if (await this.#startFrom(start)) return start;
+    }
+    throw this.#cursorGone();
   }
 
-  /** An empty feed would look like a period without changes. */
-  #checkBegin(first: Position): void {
-    if (this.#isPast(first)) throw noChangesAt(this.#until!.point, 'begins', first);
+  async #startEarly(): Promise<undefined> {
+    const [{ directory, histories }, backup] = [this.#catalog, this.#backup];
+    const { from, number } = histories[0]!;
+    const first = { index: from + 1, time: await firstTime(directory, backup) };
+    // Without the `initial` rows, nothing would tell that earlier calls are missing.
+    if (from > 0 && this.#isPast(backup)) this.#period.checkSince(first);
+    this.#period.checkBegin(first, number);
+    this.#early = new EarlyCalls(this.#selection, backup, first.time);
   }
 
   async #startFrom(backup: Backup): Promise<boolean> {
@@ -183,7 +182,7 @@ export class Feed {
 
   #pass(rows: Rows, step: Step): AnyEvent | undefined {
     const { index } = step;
-    if (step.kind === 'checked') this.#hasEnded = this.#isPast(step) || this.#isAt(step);
+    if (step.kind === 'checked') this.#hasEnded = this.#period.isComplete(step, this.#backup.history);
     else if (step.kind === 'time') rows.passTime(index, step.time);
     else if (step.kind === 'switch') rows.switchTo(step.version, step.encoding!);
     const applied = step.kind === 'command' ? rows.apply(index, step.data) : null;
@@ -205,6 +204,7 @@ export class Feed {
     if (step.kind === 'time') {
       early.time.record(index, step.time);
       early.time.endBatch(index);
+      if (this.#period.isBefore(step, this.#backup.history)) this.#earlyGap = undefined;
     }
     const applied = step.kind === 'command' ? early.apply(step.data) : undefined;
     if (!applied?.partial.length) return undefined;
@@ -221,7 +221,9 @@ export class Feed {
   }
 
   /** Throws `error` unless a later backup exists. Waiting a day for the next one would look like a quiet table. */
-  async #lose(error: Error | undefined): Promise<void> {
+  async #lose(error: Error | undefined, after: LogIndex = this.#index): Promise<void> {
+    const position = this.#early && { index: after, time: this.#early.time.now };
+    if (position !== undefined && !this.#isPast(position)) this.#earlyGap ??= position;
     this.#early?.forget();
     this.#isLost = this.#rows !== undefined;
     if (error === undefined) return;
@@ -246,9 +248,11 @@ export class Feed {
         !this.#catalog.backups.some(({ id, number }) => id === resume.next && number > backup.number)
       )
         throw this.#cursorGone();
+      // Let later cursors name a backup that was in progress when the consumer passed it.
+      if (backup.number > this.#backup.number && !this.#isLost && old?.matches(backup) === true) this.#backup = backup;
       return;
     }
-    const isPast = this.#compareToUntil(backup, backup.history) > 0;
+    const isPast = this.#period.isPast(backup, backup.history);
     const rows = old !== undefined && !this.#isLost && old.matches(backup) ? old : await this.#load(backup);
     if (rows instanceof Error) return this.#skipBackup(backup, rows, offset);
     const ids = old === undefined ? rows.ids() : rows === old ? [] : rows.idsChangedSince(old);
@@ -290,28 +294,12 @@ export class Feed {
     return differs ? 'gap' : 'checkpoint';
   }
 
-  /** Once the feed has started, it has no holes, even if the time goes back. */
   #hasStarted(position: Position): boolean {
-    if (this.#since !== undefined && this.#compare(position, this.#since, this.#backup.history) >= 0)
-      this.#since = undefined;
-    return this.#since === undefined;
+    return this.#period.hasStarted(position, this.#backup.history);
   }
 
   #isPast(position: Position): boolean {
-    return this.#compareToUntil(position, this.#backup.history) > 0;
-  }
-
-  /** A follower need not wait for an entry after the last index. */
-  #isAt(position: Position): boolean {
-    return typeof this.#until?.point === 'number' && this.#compareToUntil(position, this.#backup.history) === 0;
-  }
-
-  #compareToUntil(position: Position, history: number): number {
-    return this.#until === undefined ? -1 : this.#compare(position, this.#until, history);
-  }
-
-  #compare(position: Position, bound: Bound, history: number): number {
-    return history - (bound.history ?? history) || compare(position, bound.point);
+    return this.#period.isPast(position, this.#backup.history);
   }
 
   #cursorGone(cause?: Error): RaftError {

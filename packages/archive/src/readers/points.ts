@@ -17,8 +17,9 @@ export const compare = (position: Position, point: Point): number =>
   typeof point === 'number' ? position.index - point : position.time - point.getTime();
 
 const isoOf = (time: number): string => new Date(time).toISOString();
-const describePoint = (point: Point): string => (typeof point === 'number' ? `index ${point}` : point.toISOString());
-const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
+export const describePoint = (point: Point): string =>
+  typeof point === 'number' ? `index ${point}` : point.toISOString();
+export const describePosition = ({ index, time }: Position): string => `${isoOf(time)} (index:${index})`;
 
 /** Events report their times as numbers, which are easy to pass where a number means an index. */
 function checkIndex({ ranges }: Catalog, index: LogIndex): void {
@@ -48,17 +49,13 @@ export function rangeAt(catalog: Catalog, point: Point): Range | undefined {
   );
 }
 
-/** A point, and its history if that is known. */
-export interface Bound {
-  readonly point: Point;
-  readonly history: number | undefined;
-}
-
-/** An index that no range has, such as the next one, belongs to the newest history that began before it. */
-export function boundOf(catalog: Catalog, point: Point | undefined): Bound | undefined {
-  if (point === undefined) return undefined;
-  const isBefore = ({ backups }: Range): boolean => typeof point === 'number' && backups[0]!.index <= point;
-  return { point, history: (rangeAt(catalog, point) ?? catalog.ranges.findLast(isBefore))?.backups[0]!.history };
+/** Also knows an index in a gap or before the first backup. One that no history has yet belongs to the newest that began before it. */
+export function historyAt(catalog: Catalog, point: Point): number | undefined {
+  const range = rangeAt(catalog, point);
+  if (range !== undefined || typeof point !== 'number' || point === 0) return range?.backups[0]!.history;
+  const begun = catalog.histories.filter(({ from }) => from < point);
+  // If several have it, the oldest gives the most events.
+  return (begun.find(({ through }) => point <= through) ?? begun.at(-1))?.number;
 }
 
 /** `reached` is where a replay has ended before `point`, although the headers have promised more. */
@@ -74,9 +71,3 @@ export function noRowsAt({ ranges }: Catalog, point: Point | undefined, reached?
     { cause },
   );
 }
-
-export const noChangesAt = (point: Point, edge: 'begins' | 'ends', position: Position): RaftError =>
-  new RaftError(
-    'RAFT_HISTORY_GONE',
-    `the archive does not have the changes at ${describePoint(point)}: it ${edge} at ${describePosition(position)}`,
-  );

@@ -1,6 +1,6 @@
 import { type LogIndex, RaftError, StorageError } from '@raft/core';
 import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
-import { fileError } from '../files/errors.js';
+import { fileError, ignoreMissing } from '../files/errors.js';
 import { type Backup, listNumbers, type Page, pathOf, type Position, type Segment } from '../files/format.js';
 import { SegmentReader } from '../files/segment-file.js';
 import { pause } from '../pause.js';
@@ -111,7 +111,7 @@ class StepReader {
     // A directory can have thousands of segments, so list it only if the next number is unusable, and not at every poll.
     const next = await read(current + 1);
     if (next !== undefined || (this.#options.follow === true && performance.now() < this.#listsAt)) return next;
-    const numbers = await listNumbers(this.#directory, 'log');
+    const numbers = (await listNumbers(this.#directory, 'log').catch(ignoreMissing)) ?? [];
     // The newest segment never expires.
     if ((numbers.at(-1) ?? 0) < current) throw this.#replaced();
     for (const number of numbers) {

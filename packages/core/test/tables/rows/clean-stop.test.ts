@@ -37,6 +37,20 @@ test('large rows after a restart do not make the kept entries look large', async
   expect(t.status().firstIndex).toBe(1);
 });
 
+test('one large entry in a sample does not make the kept entries look large', async () => {
+  const t = await start({ retainedEntries: 0 });
+  await t.write(1);
+  await t.run(t.node('1').snapshot());
+  await t.clock.advance(10);
+  const { firstIndex } = t.status();
+  await t.write(1, (db) => void db.b.set('large', { text: 'x'.repeat(2_000_000) }));
+  await t.write(20_000);
+  for (let restart = 0; restart < 2; restart++) await t.restart('1', rows());
+  await t.write(1);
+  await t.restart('1', rows());
+  expect(t.status().firstIndex).toBe(firstIndex);
+});
+
 test('a requested snapshot erases the entries that a stop has kept', async () => {
   const t = await start({ retainedEntries: 0 });
   await t.write(100);

@@ -1,0 +1,83 @@
+import { InvalidArgumentError, RaftError } from '@raft/core';
+import type { Catalog } from '../files/catalog.js';
+import type { Position } from '../files/format.js';
+import { compare, describePoint, describePosition, historyAt, type Point } from './points.js';
+
+/** A point, and its history if that is known. */
+interface Bound {
+  readonly point: Point;
+  readonly history: number | undefined;
+}
+
+const compareTo = (position: Position, history: number, bound: Bound): number =>
+  history - (bound.history ?? history) || compare(position, bound.point);
+
+/** The `since` and `until` of a feed. A part that the archive lacks is an error, because it would look like a time without changes. */
+export class Period {
+  readonly #catalog: Catalog;
+  readonly #since: Bound | undefined;
+  readonly #until: Bound | undefined;
+  #hasStarted = false;
+
+  constructor(catalog: Catalog, since: Point | undefined, until: Point | undefined) {
+    const boundOf = (point: Point | undefined): Bound | undefined =>
+      point === undefined ? undefined : { point, history: historyAt(catalog, point) };
+    this.#catalog = catalog;
+    this.#since = boundOf(since);
+    this.#until = boundOf(until);
+    const isComparable =
+      typeof since === typeof until && (since instanceof Date || this.#since?.history === this.#until?.history);
+    if (isComparable && Number(since) > Number(until)) throw new InvalidArgumentError('since must not be after until');
+  }
+
+  get hasSince(): boolean {
+    return this.#since !== undefined;
+  }
+
+  isBefore(position: Position, history: number): boolean {
+    return this.#since !== undefined && compareTo(position, history, this.#since) < 0;
+  }
+
+  /** Once the feed has started, it has no holes, even if the time goes back. */
+  hasStarted(position: Position, history: number): boolean {
+    return (this.#hasStarted ||= !this.isBefore(position, history));
+  }
+
+  isPast(position: Position, history: number): boolean {
+    return this.#until !== undefined && compareTo(position, history, this.#until) > 0;
+  }
+
+  /** Like {@link isPast}, for the end of a page. A follower need not wait for an entry after the last index. */
+  isComplete(position: Position, history: number): boolean {
+    return this.isPast(
+      typeof this.#until?.point === 'number' ? { ...position, index: position.index + 1 } : position,
+      history,
+    );
+  }
+
+  /** Throws if the period ends before `first`, where the archive begins. */
+  checkBegin(first: Position, history: number): void {
+    if (this.isPast(first, history)) throw noChangesAt(this.#until!.point, `it begins at ${describePosition(first)}`);
+  }
+
+  /** Throws if the period begins before `first`. Index 0 asks for whatever there is. */
+  checkSince(first: Position): void {
+    const since = this.#since?.point ?? 0;
+    if (since !== 0 && compare(first, since) > 0) throw noChangesAt(since, `it begins at ${describePosition(first)}`);
+  }
+
+  /** Throws if the archive ends before `until`, or before a time in `since`. The next index is a normal `since` for a poll. */
+  checkEnd(): void {
+    const { backups, until: end } = this.#catalog.ranges.at(-1)!;
+    const bound = this.#until ?? (this.#since?.point instanceof Date ? this.#since : undefined);
+    if (bound !== undefined && compareTo(end, backups[0]!.history, bound) < 0)
+      throw noChangesAt(bound.point, `it ends at ${describePosition(end)}`);
+  }
+
+  gapAfter(position: Position): RaftError {
+    return noChangesAt(this.#until!.point, `it has a gap after ${describePosition(position)}`);
+  }
+}
+
+const noChangesAt = (point: Point, reason: string): RaftError =>
+  new RaftError('RAFT_HISTORY_GONE', `the archive does not have the changes at ${describePoint(point)}: ${reason}`);
