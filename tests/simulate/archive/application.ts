@@ -1,9 +1,10 @@
 // The application under test. The cluster runs `applyOperation` on its tables, and the model runs it on a Map.
 import { deserialize, serialize } from 'node:v8';
 import { type Codec, type CommandContext, defineTables, type FunctionsStateMachine } from '@raft/core';
-import { structuredCodec, table } from '@raft/core';
+import { type Database, structuredCodec, type Table, table } from '@raft/core';
 import type { Draw } from './draw.js';
 
+// oxlint-disable-next-line typescript/no-explicit-any -- The shape of a row depends on its table and version.
 export type Row = Record<string, any>;
 /** Rows by `table/key`. */
 export type Rows = Map<string, Row>;
@@ -149,6 +150,8 @@ export type Commands = { run: (db: unknown, operation: Operation) => string };
 export type Queries = { head: (db: unknown) => number; rows: (db: unknown) => [string, Row][] };
 export type Definition = () => FunctionsStateMachine<Commands, Queries>;
 
+type Db = Database<Record<string, Table<Row>>>;
+
 const customCodec: Codec<unknown> = { encode: serialize, decode: deserialize };
 const migrateOptions = { convert: { users: convert }, rename: { notes: 'dropIfEmpty' }, drop: { drafts: 'drop' } };
 
@@ -156,10 +159,10 @@ const migrateOptions = { convert: { users: convert }, rename: { notes: 'dropIfEm
 export function define(releases: Releases, version: number, runs: Run[]): Definition {
   const names = tablesOf(releases, version);
   const migration = releases.migrations[version - 2];
-  function itemsOf(db: any, name: string): { key: string; row: Row }[] {
-    return db[name].list({ limit: 10_000 }).items;
+  function itemsOf(db: Db, name: string): readonly { key: string; row: Row }[] {
+    return db[name]!.list({ limit: 10_000 }).items;
   }
-  const headOf = (db: any): number => db.head.get('last')?.run ?? 0;
+  const headOf = (db: Db): number => db['head']!.get('last')?.['run'] ?? 0;
   // The tables depend on the seed, so the compiler cannot check this definition.
   return (defineTables as (options: unknown) => unknown)({
     version,
@@ -169,7 +172,7 @@ export function define(releases: Releases, version: number, runs: Run[]): Defini
     previous: migration && define(releases, version - 1, runs),
     migrate: migration === undefined || migration === 'codec' ? undefined : migrateOptions[migration],
     commands: {
-      run(this: CommandContext, db: any, operation: Operation): string {
+      run(this: CommandContext, db: Db, operation: Operation): string {
         const run = {
           id: runs.length + 1,
           parent: headOf(db),
@@ -180,9 +183,9 @@ export function define(releases: Releases, version: number, runs: Run[]): Defini
         };
         runs.push(structuredClone(run));
         const tables: Tables = {
-          get: (name, key) => db[name].get(key),
-          set: (name, key, row) => void db[name].set(key, row),
-          delete: (name, key) => void db[name].delete(key),
+          get: (name, key) => db[name]!.get(key),
+          set: (name, key, row) => void db[name]!.set(key, row),
+          delete: (name, key) => void db[name]!.delete(key),
           keys: (name) => itemsOf(db, name).map(({ key }) => key),
         };
         applyOperation(tables, releases, run);
@@ -191,7 +194,7 @@ export function define(releases: Releases, version: number, runs: Run[]): Defini
     },
     queries: {
       head: headOf,
-      rows: (db: any) => names.flatMap((name) => itemsOf(db, name).map(({ key, row }) => [`${name}/${key}`, row])),
+      rows: (db: Db) => names.flatMap((name) => itemsOf(db, name).map(({ key, row }) => [`${name}/${key}`, row])),
     },
   }) as Definition;
 }

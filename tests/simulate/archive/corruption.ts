@@ -50,7 +50,7 @@ export async function checkCorruption(world: World, feed: readonly FeedEvent[]):
     const check = new FeedCheck(model, {});
     for (const event of [...feed.slice(0, count), ...events]) check.add(event, excuses);
     if (error === undefined && !mayEndEarly) check.checkComplete();
-    if (error !== undefined && !isExpected(error)) throw error;
+    if (!isExpected(error)) assert.ifError(error);
     return error;
   }
   await checkFeed(0, isNewest);

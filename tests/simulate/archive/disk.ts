@@ -14,6 +14,7 @@ export class Disk {
   /** Files that were created or renamed after the last fsync of the directory. */
   readonly #newNames = new Set<string>();
   #operationsLeft = Infinity;
+  #crashesInAppend = false;
   #onCrash: () => void = () => {};
 
   /** Intercepts the operations on `directory` until the test ends. */
@@ -57,8 +58,15 @@ export class Disk {
     this.#onCrash = onCrash;
   }
 
+  /** Crashes in the next write to a file that already has durable data. */
+  crashInAppend(onCrash: () => void): void {
+    this.#crashesInAppend = true;
+    this.#onCrash = onCrash;
+  }
+
   /** Lets the next process use the directory. */
   recover(): void {
+    this.#crashesInAppend = false;
     this.#operationsLeft = Infinity;
   }
 
@@ -111,6 +119,8 @@ export class Disk {
     for (const name of ['appendFile', 'writeFile', 'write', 'writev'] as const) {
       const write = handle[name].bind(handle) as (...args: unknown[]) => Promise<never>;
       handle[name] = async (data: unknown, ...rest: unknown[]) => {
+        if (this.#crashesInAppend && this.#durableBytes.get(path)! > 0)
+          this.#operationsLeft = Math.min(this.#operationsLeft, 0);
         // The crash can interrupt the write.
         if (this.#operationsLeft === 0 && data instanceof Uint8Array && rest.length === 0) {
           const written = write(data.subarray(0, this.#draw.integer(0, data.length)));

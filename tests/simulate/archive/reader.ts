@@ -33,7 +33,7 @@ export class Reader {
   }
 
   changes(options: FeedOptions): AsyncIterable<FeedEvent> {
-    return readChanges(this.directory, { ...options, stateMachine: this.stateMachine as (() => unknown) | undefined });
+    return readChanges(this.directory, { ...options, stateMachine: this.stateMachine });
   }
 
   /** Resolves with the events before any error. */

@@ -180,7 +180,8 @@ async function migrate(world: World): Promise<void> {
 
 async function crashArchiver(world: World): Promise<void> {
   await world.underLoad(async () => {
-    for (let left = world.draw.integer(3, 6); left > 0; left--)
+    for (let left = 2; left > 0; left--) await world.crashArchiver({}, true);
+    for (let left = world.draw.integer(2, 5); left > 0; left--)
       await world.crashArchiver(left % 3 === 0 ? { once: true } : { backupEveryMs: 0 });
   });
 }

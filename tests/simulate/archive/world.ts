@@ -214,16 +214,19 @@ export class World {
   }
 
   /** Kills the archiver at one of its next file operations, unless it ends first. */
-  async crashArchiver(options: ArchiverOptions): Promise<void> {
+  async crashArchiver(options: ArchiverOptions, isInAppend = false): Promise<void> {
     const [operations, losesPower] = [this.draw.integer(0, this.isArchiving ? 3 : 16), this.draw.chance(0.6)];
     const archiver = this.#archiver ?? this.startArchiver(options);
-    this.disk.crashAfter(operations, () => archiver.stop.abort());
+    if (isInAppend) this.disk.crashInAppend(() => archiver.stop.abort());
+    else this.disk.crashAfter(operations, () => archiver.stop.abort());
     const error = await this.archiverResult();
     if (this.disk.hasCrashed) this.count('archiver crash');
     else assert.ifError(error);
-    this.note(`crash after ${operations} operations: ${this.disk.hasCrashed}`);
+    this.note(`crash ${isInAppend ? 'in an append' : `after ${operations} operations`}: ${this.disk.hasCrashed}`);
     this.disk.recover();
     if (losesPower) await this.losePower();
+    // Readers must not depend on the archiver's next start.
+    if (this.model.startsBy !== END) assert.ifError((await this.reader.events({ key: MARKED_KEY })).error);
   }
 
   /** The consumers are on the same machine, and may have stored events that the archive loses. */
