@@ -9,8 +9,8 @@ const cases: Record<string, Choices & { reaches: readonly string[] }> = {
     codec: 'structured',
     migrations: ['rename'],
     bulkRows: 10,
-    steps: ['killLeader', 'partition', 'compactSome', 'wrongLeaderClock', 'migrate', 'compactAll'],
-    reaches: ['gap', 'migration: rename'],
+    steps: ['killLeader', 'partition', 'migrate', 'compactSome', 'wrongLeaderClock', 'compactAll'],
+    reaches: ['gap', 'migration', 'migration: rename'],
   },
   'migrations, large differences and crashes': {
     servers: '1 node',

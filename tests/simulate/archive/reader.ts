@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { archiveStatus, readChanges, readRows, writeBackup } from '@raft/archive';
-import type { Definition, Row, Rows } from './application.js';
+import type { Definition, Rows } from './application.js';
 import type { FeedEvent } from './feed-check.js';
 import type { Selection } from './model.js';
 
@@ -52,7 +52,7 @@ export class Reader {
     const options = { ...selection, at, stateMachine: this.stateMachine as (() => unknown) | undefined };
     for await (const { table, key, row } of readRows(source, options)) {
       assert(!rows.has(`${table}/${key}`), `readRows has yielded ${table}/${key} twice`);
-      rows.set(`${table}/${key}`, row as Row);
+      rows.set(`${table}/${key}`, row);
     }
     return rows;
   }
