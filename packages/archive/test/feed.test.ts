@@ -109,6 +109,41 @@ test('an index belongs to the history that has it, or else to the newest', async
   await expect(world.feed({ since: world.moment() })).rejects.toMatchObject(gone);
 });
 
+test('an index that two histories have is refused, even among the calls before the first backup', async () => {
+  const world = await World.start();
+  for (let price = 1; price <= 20; price++) await world.call('put', 'old', price);
+  await world.sync();
+  await world.replace();
+  await acceptCluster(world.client, world.directory);
+  const index = await world.call('put', 'a', 1);
+  await world.sync();
+  for (const period of [{ since: index }, { since: index + 1 }, { until: index }])
+    await expect(world.feed(period)).rejects.toThrow('before and after the cluster was replaced');
+});
+
+test('the calls of a history without a backup can be selected by index', async () => {
+  const world = await World.start();
+  for (let price = 1; price <= 10; price++) await world.call('put', 'old', price);
+  const [since, until] = [await world.call('put', 'old', 11), await world.call('put', 'old', 12)];
+  await world.call('put', 'old', 13);
+  const failing = intercept(world.client, { backup: () => expect.unreachable('no backup') });
+  await expect(world.sync({}, failing)).rejects.toThrow('no backup');
+  await world.replace();
+  await world.sync();
+  expect((await world.events({ since, until })).map(({ call }) => call?.[2])).toEqual([11, 12]);
+});
+
+test('a period may end in what the archive has gained during the read', async () => {
+  const world = await archivedWorld();
+  await world.call('put', 'a', 2);
+  const until = world.moment();
+  world.frozenAt = until.getTime();
+  const feed = readChanges(world.directory, { until });
+  await feed.next();
+  await world.sync();
+  expect((await collect(feed)).map(({ call }) => call?.[2])).toEqual([2]);
+});
+
 test('a period before the first backup fails if it has a gap', async () => {
   const world = await World.start({ retainedEntries: 0 });
   const since = world.moment();

@@ -57,6 +57,9 @@ export class Feed {
   /** Whether the rows have missed a change. */
   #isLost = false;
   #hasEnded = false;
+  /** The history of the steps, and the end of their last page before anything was lost. */
+  #history: number;
+  #checked: Position | undefined;
 
   constructor(catalog: Catalog, selection: Selection, options: FeedOptions) {
     const { after, since, until } = options;
@@ -67,12 +70,14 @@ export class Feed {
     this.#resume = after === undefined ? undefined : this.#cursors.decode(after);
     this.#period = new Period(catalog, after === undefined ? since : undefined, until);
     this.#backup = catalog.backups[0]!;
+    this.#history = catalog.histories[0]!.number;
   }
 
   async *run(): AsyncGenerator<AnyEvent, void> {
     const { follow, signal } = this.#options;
     const { directory } = this.#catalog;
     const start = await this.#start();
+    this.#history = start?.history ?? this.#history;
     if (start !== undefined && this.#rows === undefined) yield* this.#passBackup(start);
     if (this.#hasEnded) return;
     archive: for await (const steps of readSteps(directory, start, { follow, signal, hasBackups: true })) {
@@ -80,8 +85,10 @@ export class Feed {
         if (signal?.aborted === true) return;
         if (this.#resume !== undefined) this.#checkResume(this.#resume, step);
         if (step.kind === 'backup') yield* this.#passBackup(step.backup);
-        else if (step.kind === 'gap') await this.#lose(step.error, step.index);
-        else if (step.kind === 'switch' && step.encoding === undefined && this.#rows)
+        else if (step.kind === 'gap') {
+          await this.#lose(step.error, step.index);
+          this.#history = step.nextHistory ?? this.#history;
+        } else if (step.kind === 'switch' && step.encoding === undefined && this.#rows)
           await this.#lose(notRows(step.index));
         // A cursor must not pass the backup that has the migration's changes.
         else if (step.kind === 'switch' && follow !== true && !this.#hasBackupFrom(step.index)) break archive;
@@ -98,13 +105,13 @@ export class Feed {
       }
     }
     if (signal?.aborted === true) return;
-    if (!this.#hasEnded) this.#period.checkEnd();
+    if (!this.#hasEnded) this.#period.checkEnd(this.#checked);
     else if (this.#rows === undefined && this.#earlyGap !== undefined) throw this.#period.gapAfter(this.#earlyGap);
   }
 
   /** A backup whose file is lost counts, so that the feed reaches it and reports that. */
   #hasBackupFrom(index: LogIndex): boolean {
-    const [{ backups, lostBackups }, { history }] = [this.#catalog, this.#backup];
+    const [{ backups, lostBackups }, history] = [this.#catalog, this.#history];
     return [...backups, ...lostBackups].some((backup) => (backup.history - history || backup.index - index) >= 0);
   }
 
@@ -151,7 +158,7 @@ export class Feed {
     const { from, number } = histories[0]!;
     const first = { index: from + 1, time: await firstTime(directory, backup) };
     // Without the `initial` rows, nothing would tell that earlier calls are missing.
-    if (from > 0 && this.#isPast(backup)) this.#period.checkSince(first);
+    if (from > 0 && this.#period.isPast(backup, backup.history)) this.#period.checkSince(first);
     this.#period.checkBegin(first, number);
     this.#early = new EarlyCalls(this.#selection, backup, first.time);
   }
@@ -182,7 +189,7 @@ export class Feed {
 
   #pass(rows: Rows, step: Step): AnyEvent | undefined {
     const { index } = step;
-    if (step.kind === 'checked') this.#hasEnded = this.#period.isComplete(step, this.#backup.history);
+    if (step.kind === 'checked') [this.#checked, this.#hasEnded] = [step, this.#period.isComplete(step, this.#history)];
     else if (step.kind === 'time') rows.passTime(index, step.time);
     else if (step.kind === 'switch') rows.switchTo(step.version, step.encoding!);
     const applied = step.kind === 'command' ? rows.apply(index, step.data) : null;
@@ -204,7 +211,7 @@ export class Feed {
     if (step.kind === 'time') {
       early.time.record(index, step.time);
       early.time.endBatch(index);
-      if (this.#period.isBefore(step, this.#backup.history)) this.#earlyGap = undefined;
+      if (this.#period.isBefore(step, this.#history)) this.#earlyGap = undefined;
     }
     const applied = step.kind === 'command' ? early.apply(step.data) : undefined;
     if (!applied?.partial.length) return undefined;
@@ -223,7 +230,7 @@ export class Feed {
   /** Throws `error` unless a later backup exists. Waiting a day for the next one would look like a quiet table. */
   async #lose(error: Error | undefined, after: LogIndex = this.#index): Promise<void> {
     const position = this.#early && { index: after, time: this.#early.time.now };
-    if (position !== undefined && !this.#isPast(position)) this.#earlyGap ??= position;
+    if (position !== undefined && !this.#period.isComplete(position, this.#history)) this.#earlyGap ??= position;
     this.#early?.forget();
     this.#isLost = this.#rows !== undefined;
     if (error === undefined) return;
@@ -295,11 +302,11 @@ export class Feed {
   }
 
   #hasStarted(position: Position): boolean {
-    return this.#period.hasStarted(position, this.#backup.history);
+    return this.#period.hasStarted(position, this.#history);
   }
 
   #isPast(position: Position): boolean {
-    return this.#period.isPast(position, this.#backup.history);
+    return this.#period.isPast(position, this.#history);
   }
 
   #cursorGone(cause?: Error): RaftError {

@@ -25,9 +25,9 @@ export class Period {
     this.#catalog = catalog;
     this.#since = boundOf(since);
     this.#until = boundOf(until);
-    const isComparable =
-      typeof since === typeof until && (since instanceof Date || this.#since?.history === this.#until?.history);
-    if (isComparable && Number(since) > Number(until)) throw new InvalidArgumentError('since must not be after until');
+    const [first, last] = [this.#since?.history, this.#until?.history];
+    const order = (typeof since === 'number' && (first ?? NaN) - (last ?? NaN)) || Number(since) - Number(until);
+    if (typeof since === typeof until && order > 0) throw new InvalidArgumentError('since must not be after until');
   }
 
   get hasSince(): boolean {
@@ -67,11 +67,17 @@ export class Period {
   }
 
   /** Throws if the archive ends before `until`, or before a time in `since`. The next index is a normal `since` for a poll. */
-  checkEnd(): void {
-    const { backups, until: end } = this.#catalog.ranges.at(-1)!;
-    const bound = this.#until ?? (this.#since?.point instanceof Date ? this.#since : undefined);
-    if (bound !== undefined && compareTo(end, backups[0]!.history, bound) < 0)
-      throw noChangesAt(bound.point, `it ends at ${describePosition(end)}`);
+  checkEnd(reached: Position | undefined): void {
+    const { backups, until } = this.#catalog.ranges.at(-1)!;
+    // The archive may have grown during the read.
+    const end = reached !== undefined && reached.index >= until.index && reached.time >= until.time ? reached : until;
+    const since = this.#since?.point instanceof Date && !this.#hasStarted ? this.#since : undefined;
+    for (const bound of [since, this.#until])
+      if (bound !== undefined && compareTo(end, backups[0]!.history, bound) < 0)
+        throw noChangesAt(
+          bound.point,
+          `it ends at ${describePosition(end)}; to wait for new changes, use follow or a cursor`,
+        );
   }
 
   gapAfter(position: Position): RaftError {

@@ -52,10 +52,13 @@ export function rangeAt(catalog: Catalog, point: Point): Range | undefined {
 /** Also knows an index in a gap or before the first backup. One that no history has yet belongs to the newest that began before it. */
 export function historyAt(catalog: Catalog, point: Point): number | undefined {
   const range = rangeAt(catalog, point);
-  if (range !== undefined || typeof point !== 'number' || point === 0) return range?.backups[0]!.history;
-  const begun = catalog.histories.filter(({ from }) => from < point);
-  // If several have it, the oldest gives the most events.
-  return (begun.find(({ through }) => point <= through) ?? begun.at(-1))?.number;
+  if (typeof point !== 'number' || point === 0) return range?.backups[0]!.history;
+  const begun = catalog.histories.filter(({ from, number }) => from < point || number === range?.backups[0]!.history);
+  const found = begun.filter((history) => point <= history.through + (history === catalog.histories.at(-1) ? 1 : 0));
+  if (found.length <= 1) return (found[0] ?? begun.at(-1))?.number;
+  throw new InvalidArgumentError(
+    `index ${point} occurred before and after the cluster was replaced; use a time or a cursor instead`,
+  );
 }
 
 /** `reached` is where a replay has ended before `point`, although the headers have promised more. */

@@ -8,7 +8,12 @@ import { pause } from '../pause.js';
 export type Step =
   | RowLogEntry
   /** The archive lacks the entries after `index`. `error` is set unless the archiver knew, and has therefore taken a backup. */
-  | { readonly kind: 'gap'; readonly index: LogIndex; readonly error?: Error | undefined }
+  | {
+      readonly kind: 'gap';
+      readonly index: LogIndex;
+      readonly error?: Error | undefined;
+      readonly nextHistory?: number;
+    }
   | { readonly kind: 'backup'; readonly index: LogIndex; readonly backup: Backup }
   /** The end of a page. `bytes` is its size. */
   | ({ readonly kind: 'checked'; readonly bytes: number } & Position);
@@ -141,7 +146,8 @@ class StepReader {
     const backups = this.#options.hasBackups === true ? await this.#backupsFor(segment) : [];
     if (backups === undefined) return false;
     if (segment.history !== this.#history) {
-      if (this.#history !== undefined) this.#steps.push({ kind: 'gap', index: this.#index });
+      if (this.#history !== undefined)
+        this.#steps.push({ kind: 'gap', index: this.#index, nextHistory: segment.history });
       [this.#history, this.#index, this.#upcoming] = [segment.history, segment.start.index, []];
     }
     const error = this.#isLostBefore(segment) ? (this.#error ?? this.#missingBefore(segment)) : undefined;
