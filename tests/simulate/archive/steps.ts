@@ -297,7 +297,7 @@ async function wrongClocks(world: World): Promise<void> {
 async function wrongLeaderClock(world: World): Promise<void> {
   const { cluster, draw } = world;
   assert(cluster instanceof NodeCluster);
-  // For two seconds after all clocks have jumped together, members assume that of any jump.
+  // For two seconds after all clocks have jumped together, a member assumes that the others follow its own jumps.
   await cluster.stop(cluster.ids, true);
   await startCluster(world, world.model.history.version);
   await world.write();
