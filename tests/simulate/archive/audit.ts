@@ -135,13 +135,14 @@ async function checkInterval(
   const [name, point] = [draw.pick(['since', 'until']), drawPoint(draw, model, status, feed)];
   const options = { ...selection, [name]: point };
   const { events, error } = await world.reader.events(options);
-
   if (codeOf(error) === 'RAFT_INVALID_ARGUMENT' && mayBeAmbiguous(model, point)) return world.count('ambiguous point');
   const end = status.ranges.at(-1)!.until;
-  const isMissing = name === 'until' && rangesWith(status, point) === 0;
-  const isAfterEnd = isMissing && distance({ ...end, time: +end.time }, point) < 0;
+  const isMissing = rangesWith(status, point) === 0;
+  // A consumer that polls passes the next index as `since`.
+  const isAfterEnd =
+    isMissing && (name === 'until' || point instanceof Date) && distance({ ...end, time: +end.time }, point) < 0;
   const isGone = codeOf(error) === 'RAFT_HISTORY_GONE';
-  if (isGone && isMissing && distance(feed[0]!, point) > 0) return world.count('missing point');
+  if (isGone && isMissing && name === 'until' && distance(feed[0]!, point) > 0) return world.count('missing point');
   if (error !== undefined && !(isGone && isAfterEnd))
     throw new Error(`cannot read the feed with ${describe(options)}`, { cause: error });
   if (isAfterEnd && model.histories.length === 1) assert(isGone, `the feed has ended before ${describe(options)}`);

@@ -138,10 +138,15 @@ export class NodeCluster extends Cluster {
     });
     return {
       node,
-      async stop(isKilled) {
+      stop: async (isKilled) => {
         isAlive = !isKilled;
-        if (isKilled) await transport.close();
+        if (!isKilled) return node.stop();
+        // Unlike TCP, this network would deliver the last messages to the next process of a peer.
+        this.network.isolate(id);
+        await transport.close();
         await node.stop();
+        await new Promise((resolve) => void this.clock.defer(() => resolve(undefined)));
+        this.network.rejoin(id);
       },
     };
   }
