@@ -119,10 +119,13 @@ export class FeedCheck {
     assert(this.#positions.length === 0 && this.#unfinished === undefined, 'an early call follows "initial"');
     const { calls, expired, loggedAfter } = this.#model;
     const last = this.#lastEarlyCall;
-    const candidates = calls.filter(({ index }) => index === event.index);
+    // Only expiry can make the archive begin in a later history.
+    const candidates = calls.filter(
+      ({ history, index }) => index === event.index && (history === 0 || expired !== undefined),
+    );
     const call =
       last === undefined
-        ? (candidates.find(({ time }) => time === event.time) ?? candidates.at(-1))
+        ? candidates.toSorted((a, b) => Math.abs(a.time - event.time) - Math.abs(b.time - event.time))[0]
         : this.#model.nextCall(last, this.#selection);
     assert(call?.index === event.index, `expected the early call at index ${call?.index}`);
     if (last === undefined) this.checkEarlyCallsFrom(call);
