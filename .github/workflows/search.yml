@@ -18,7 +18,7 @@ jobs:
           - --level node-versions --level node-tables --level rows --level membership-versions --demand-coverage
           - --level membership --level directory --level scratch --level memory --level node-edits --level checkpoints
           # These tests run on the real clock, so they need spare cores.
-          - --level tests --workers 2
+          - --level tests --level archive --workers 2
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
@@ -36,7 +36,9 @@ jobs:
         if: failure()
         with:
           name: search-${{ strategy.job-index }}
-          path: reports/search
+          path: |
+            reports/search
+            reports/archive
           if-no-files-found: ignore
 
   explore:

@@ -133,6 +133,18 @@ test('the calls of a history without a backup can be selected by index', async (
   expect((await world.events({ since, until })).map(({ call }) => call?.[2])).toEqual([11, 12]);
 });
 
+test('an index beyond the end may be in a history that is accepted during the read', async () => {
+  const world = await archivedWorld();
+  const feed = readChanges(world.directory, { until: 40 });
+  await feed.next();
+  await world.replace();
+  await acceptCluster(world.client, world.directory);
+  const prices: number[] = [];
+  for (let price = 1; (await world.call('put', 'b', price)) <= 40; price++) prices.push(price);
+  await world.sync();
+  expect((await collect(feed)).flatMap(({ call }) => call?.[2] ?? [])).toEqual(prices);
+});
+
 test('a period may end in what the archive has gained during the read', async () => {
   const world = await archivedWorld();
   await world.call('put', 'a', 2);

@@ -7,10 +7,20 @@ import { compare, describePoint, describePosition, historyAt, type Point } from 
 interface Bound {
   readonly point: Point;
   readonly history: number | undefined;
+  /** The index is beyond that history's end, so a history that is accepted during the read may have it. */
+  readonly isAhead: boolean;
 }
 
-const compareTo = (position: Position, history: number, bound: Bound): number =>
-  history - (bound.history ?? history) || compare(position, bound.point);
+function compareTo(position: Position, history: number, bound: Bound): number {
+  const order = history - (bound.history ?? history);
+  return (bound.isAhead ? Math.min(order, 0) : order) || compare(position, bound.point);
+}
+
+function boundOf(catalog: Catalog, point: Point | undefined): Bound | undefined {
+  if (point === undefined) return undefined;
+  const [history, newest] = [historyAt(catalog, point), catalog.histories.at(-1)!];
+  return { point, history, isAhead: history === newest.number && typeof point === 'number' && point > newest.through };
+}
 
 /** The `since` and `until` of a feed. A part that the archive lacks is an error, because it would look like a time without changes. */
 export class Period {
@@ -20,11 +30,9 @@ export class Period {
   #hasStarted = false;
 
   constructor(catalog: Catalog, since: Point | undefined, until: Point | undefined) {
-    const boundOf = (point: Point | undefined): Bound | undefined =>
-      point === undefined ? undefined : { point, history: historyAt(catalog, point) };
     this.#catalog = catalog;
-    this.#since = boundOf(since);
-    this.#until = boundOf(until);
+    this.#since = boundOf(catalog, since);
+    this.#until = boundOf(catalog, until);
     const [first, last] = [this.#since?.history, this.#until?.history];
     const order = (typeof since === 'number' && (first ?? NaN) - (last ?? NaN)) || Number(since) - Number(until);
     if (typeof since === typeof until && order > 0) throw new InvalidArgumentError('since must not be after until');
