@@ -4,6 +4,7 @@ import type { Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { privateHeaders, send } from '../responses.js';
 import type { LiveReport } from './report.js';
+import { viewerSockets } from './viewers.js';
 
 const eventIntervalMs = 250;
 
@@ -17,13 +18,6 @@ export interface LiveSource {
 interface Viewer {
   readonly response: ServerResponse;
   readonly mayRead: () => boolean;
-}
-
-const viewerSockets = new WeakSet<Socket>();
-
-/** Whether a connection carries an event stream, so that a server need not evict it for its age. */
-export function isViewer(socket: Socket): boolean {
-  return viewerSockets.has(socket);
 }
 
 /** Sends the same server-sent events to all viewers. Without viewers, it is idle. */
