@@ -470,7 +470,7 @@ const unchecked = `silent onAbort BusyMap seededRandom crc32 isBulk messageBytes
   encodeRecoveryEntry observer.storage observer.transport`;
 
 /** Methods of the classes that their public interfaces do not have. */
-const notPublic = 'lease.isFrom lease.end mirror.open session.stop';
+const notPublic = 'kv.readRowLog client.readRowLog lease.isFrom lease.end mirror.open session.stop';
 
 function methodsOf(object: object | null): string[] {
   if (object === null || object === Object.prototype) return [];
