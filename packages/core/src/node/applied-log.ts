@@ -12,7 +12,7 @@ const MAX_ENTRIES = 8192;
 interface RunningNode {
   readonly raft: Raft;
   readonly appliedIndex: LogIndex;
-  logTime(): number | undefined;
+  readonly definition: { logTime(): number | undefined } | undefined;
 }
 
 /** A read-only view of a node's log, for the service that archivers copy it from. It never holds back compaction. */
@@ -42,7 +42,7 @@ export class AppliedLog {
 
   /** The time that a command would get now, on which the voters agree. Undefined while that is unknown. */
   time(): number | undefined {
-    return this.#node.logTime();
+    return this.#node.definition?.logTime();
   }
 
   /** The applied entries from `from` on, within `maxBytes` but at least one. Undefined if the first has been compacted. */
