@@ -96,7 +96,7 @@ export function membershipOf({ nodes }: LiveReport): KvStatus['membership'] | un
   return known.toSorted((a, b) => b.index - a.index)[0];
 }
 
-export interface Member {
+export interface MemberView {
   readonly node: LiveNode;
   readonly role: 'leader' | 'voter' | 'learner' | 'none';
   /** Milliseconds since the leader last heard from the node. Undefined for the leader, and if unknown. */
@@ -104,10 +104,10 @@ export interface Member {
 }
 
 /** Returns every node with its role, and the learners last. The order does not change with the leader. */
-export function membersOf(report: LiveReport): Member[] {
+export function membersOf(report: LiveReport): MemberView[] {
   const { voters = [], outgoing = [], learners = [] } = membershipOf(report) ?? {};
   const leader = leaderOf(report);
-  const roleOf = (id: string): Member['role'] => {
+  const roleOf = (id: string): MemberView['role'] => {
     if (id === leader?.id) return 'leader';
     if ([...voters, ...outgoing].includes(id)) return 'voter';
     return learners.some((learner) => learner === id) ? 'learner' : 'none';

@@ -3,7 +3,7 @@ import { colorOf } from '../picture/terms.js';
 import type { UiWords } from '../words/ui.en.js';
 import { nameOf } from './names.js';
 import { membersOf, membershipOf } from './report.js';
-import type { LiveReport, Member } from './report.js';
+import type { LiveReport, MemberView } from './report.js';
 import { formatIndex } from './units.js';
 import type { LiveWords } from './words.en.js';
 
@@ -59,7 +59,7 @@ function spanFor(difference: number): number {
 }
 
 interface StripProps {
-  readonly member: Member;
+  readonly member: MemberView;
   readonly name: string;
   readonly address: string | undefined;
   readonly last: number;

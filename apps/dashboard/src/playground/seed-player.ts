@@ -1,7 +1,7 @@
 import { kindOf } from '@raft/testkit';
 import type { ClusterView, NodeView } from '@raft/testkit';
 import { simulateCore, viewNode } from '@raft/testkit/internal';
-import type { Flight, Member, Spectator, Turn } from '@raft/testkit/internal';
+import type { Flight, SimulatedMember, Spectator, Turn } from '@raft/testkit/internal';
 import type { Envelope, FaultEvent, Player, Step, TurnEvent } from './step.js';
 
 /** The parameters of a simulator run. */
@@ -90,7 +90,7 @@ class Recorder implements Spectator {
     if (text !== undefined) this.#keep({ type: 'fault', text });
   };
 
-  turned({ id }: Member, { received, proposed, effects }: Turn): void {
+  turned({ id }: SimulatedMember, { received, proposed, effects }: Turn): void {
     const envelopes = [...this.#envelopes.values()];
     const arrived = received.map(
       (message) => envelopes.find((one) => one.message === message) ?? this.#envelopeOf({ messages: [message] }),
@@ -138,7 +138,7 @@ class Recorder implements Spectator {
   }
 
   /** Reuses the previous view of a node unless the node took a step or the simulator changed its state. */
-  #viewNode(member: Member, before: NodeView | undefined, event: Step['event']): NodeView {
+  #viewNode(member: SimulatedMember, before: NodeView | undefined, event: Step['event']): NodeView {
     const { id, isUp, hasStalledDisk, disk, host } = member;
     const isPaused = !member.isRunning;
     const key = [isUp, isPaused, hasStalledDisk, disk.isFull, host];

@@ -9,10 +9,10 @@ import type { NodeProcess } from './node-process.js';
 export interface Election {
   readonly leaderId: string;
   readonly term: number;
-  readonly members: readonly Member[];
+  readonly members: readonly ClusterMember[];
 }
 
-export interface Member {
+export interface ClusterMember {
   readonly id: string;
   readonly address: string;
   readonly role: 'leader' | 'follower' | 'learner';
@@ -52,7 +52,7 @@ function electionOf(reports: readonly StatusReport[]): Election | undefined {
   const ids = [...new Set([...voters, ...outgoing, ...learners])];
   const managed = reports.filter(({ id }) => ids.includes(id));
   if (managed.length === 0 || managed.some((report) => report.leaderId !== leaderId)) return undefined;
-  const members = ids.map((id): Member => {
+  const members = ids.map((id): ClusterMember => {
     const role = id === leaderId ? 'leader' : learners.includes(id) ? 'learner' : 'follower';
     return { id, address: addresses[id] ?? '', role };
   });

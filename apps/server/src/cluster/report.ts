@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { commandFor } from '@raft/cli';
 import { shellQuote } from '@raft/cli/internal';
 import { dataFolder } from './layout.js';
-import type { Election, Member } from './leader.js';
+import type { Election, ClusterMember } from './leader.js';
 import { tlsArguments } from './node-process.js';
 import type { NodeProcess } from './node-process.js';
 import type { ClusterOptions } from './options.js';
@@ -50,7 +50,7 @@ export function describeCluster(
 }
 
 /** Returns suggested next commands, matching the way this command was invoked. */
-function hints(layout: ClusterState, options: ClusterOptions, members: readonly Member[]): string[] {
+function hints(layout: ClusterState, options: ClusterOptions, members: readonly ClusterMember[]): string[] {
   const start = { env: process.env, file: process.argv[1] ?? '', directory: process.cwd() };
   const client = commandFor('raft-client', start);
   const stop = commandFor('raft-cluster stop', start);

@@ -2,12 +2,12 @@ import { RaftError } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import { ClusterError } from './cluster-error.js';
 import { connectorFor } from './connector.js';
-import type { Member } from './leader.js';
+import type { ClusterMember } from './leader.js';
 import type { Times } from './report.js';
 import type { ClusterState } from './state.js';
 
 /** Writes a key with an ordinary client and reads it back. Throws {@link ClusterError} and {@link UsageError}. */
-export async function writeAndRead(layout: ClusterState, members: readonly Member[]): Promise<Times> {
+export async function writeAndRead(layout: ClusterState, members: readonly ClusterMember[]): Promise<Times> {
   const { connector } = await connectorFor(layout);
   const client = new KvClient({
     peers: Object.fromEntries(members.map(({ id, address }) => [id, address])),

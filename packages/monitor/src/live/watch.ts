@@ -8,7 +8,7 @@ import type { LiveNode, LiveStatus } from './report.js';
 /** A node that does not respond within this time is reported as silent. */
 const timeoutMs = 1000;
 
-interface Member {
+interface WatchedMember {
   readonly address: string;
   latest: Omit<LiveNode, 'id'>;
   isPending: boolean;
@@ -17,7 +17,7 @@ interface Member {
 /** Polls the status of a cluster's members, with at most one request in flight for each. */
 export class ClusterWatch {
   readonly #connector: Connector | undefined;
-  readonly #members = new Map<string, Member>();
+  readonly #members = new Map<string, WatchedMember>();
   #client: ClusterClient | undefined;
 
   constructor(connector: Connector | undefined) {
@@ -36,7 +36,7 @@ export class ClusterWatch {
     });
   }
 
-  async #refresh(member: Member, connector: Connector): Promise<void> {
+  async #refresh(member: WatchedMember, connector: Connector): Promise<void> {
     const { address } = member;
     member.isPending = true;
     try {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { NodeId } from '@raft/core';
 import { connect, inbox, numbered, startMember, startNodes, startPair, turn } from './world.js';
-import type { Member, TransportStage, TransportCase } from './world.js';
+import type { SuiteNode, TransportStage, TransportCase } from './world.js';
 
 /** Sends to the peers for 50 event-loop iterations, which is long enough to connect. */
-async function sendForAWhile({ transport, nodeId }: Member, ...to: readonly NodeId[]): Promise<void> {
+async function sendForAWhile({ transport, nodeId }: SuiteNode, ...to: readonly NodeId[]): Promise<void> {
   for (let i = 1; i <= 50; i += 1) {
     transport.send(
       'g',
@@ -14,7 +14,7 @@ async function sendForAWhile({ transport, nodeId }: Member, ...to: readonly Node
   }
 }
 
-async function connectBoth(stage: TransportStage, a: Member, b: Member): Promise<void> {
+async function connectBoth(stage: TransportStage, a: SuiteNode, b: SuiteNode): Promise<void> {
   await connect(stage, a, b);
   await connect(stage, b, a);
 }

@@ -194,13 +194,13 @@ export function pattern(bytes: number, seed: number): Uint8Array {
   return data;
 }
 
-export interface Member extends StartedNode {
+export interface SuiteNode extends StartedNode {
   readonly nodeId: NodeId;
   readonly inbox: Inbox;
 }
 
 /** Starts a node with an inbox in group `g`. */
-export async function startMember(world: TransportWorld, options: NodeOptions): Promise<Member> {
+export async function startMember(world: TransportWorld, options: NodeOptions): Promise<SuiteNode> {
   const node = await world.start(options);
   const box = inbox();
   node.transport.attach('g', box);
@@ -212,8 +212,8 @@ export async function startNodes(
   world: TransportWorld,
   count: number,
   options: Omit<NodeOptions, 'nodeId'> = {},
-): Promise<Member[]> {
-  const nodes: Member[] = [];
+): Promise<SuiteNode[]> {
+  const nodes: SuiteNode[] = [];
   for (let i = 1; i <= count; i += 1) nodes.push(await startMember(world, { ...options, nodeId: String(i) }));
   const addresses = new Map(nodes.map((node) => [node.nodeId, node.address]));
   for (const node of nodes) node.transport.setPeers('g', addresses);
@@ -224,7 +224,7 @@ export async function startNodes(
 export async function startPair(
   world: TransportWorld,
   options: Omit<NodeOptions, 'nodeId'> = {},
-): Promise<[Member, Member]> {
+): Promise<[SuiteNode, SuiteNode]> {
   const [a, b] = await startNodes(world, 2, options);
   return [a!, b!];
 }
@@ -251,7 +251,7 @@ export async function sendUntilReceived(
 }
 
 /** Sends from one member to another until a message arrives, and then empties the inbox. */
-export async function connect(stage: TransportStage, from: Member, to: Member): Promise<void> {
+export async function connect(stage: TransportStage, from: SuiteNode, to: SuiteNode): Promise<void> {
   const message = (number: number): Message => numbered(from.nodeId, to.nodeId, number);
   await sendUntilReceived(from.transport, message, to.inbox, stage.until);
   to.inbox.messages.length = 0;
@@ -263,7 +263,7 @@ export async function connectedNodes(
   stage: TransportStage,
   count: number,
   options: Omit<NodeOptions, 'nodeId'> = {},
-): Promise<Member[]> {
+): Promise<SuiteNode[]> {
   const nodes = await startNodes(stage, count, options);
   for (const from of nodes) for (const to of nodes) if (from !== to) await connect(stage, from, to);
   return nodes;
@@ -273,7 +273,7 @@ export async function connectedNodes(
 export async function connectedPair(
   stage: TransportStage,
   options: Omit<NodeOptions, 'nodeId'> = {},
-): Promise<[Member, Member]> {
+): Promise<[SuiteNode, SuiteNode]> {
   const [a, b] = await connectedNodes(stage, 2, options);
   return [a!, b!];
 }

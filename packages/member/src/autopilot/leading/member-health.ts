@@ -4,7 +4,7 @@ import type { LeadershipGuard } from '../guards/leadership-guard.js';
 import { idsOf } from '../sources/members.js';
 import type { Members } from '../sources/members.js';
 import { mayPromote } from '../rules/plan.js';
-import type { Member } from '../rules/plan.js';
+import type { MemberFacts } from '../rules/plan.js';
 import type { Report, RosterEntry } from '../shared/report.js';
 
 export interface Reporter {
@@ -137,7 +137,7 @@ export class MemberHealth {
     return this.#members.isAutomatic(id) && !this.#known(id)?.hasDirectory;
   }
 
-  members(now: number): Member[] {
+  members(now: number): MemberFacts[] {
     const { control, timing } = this.#context;
     const members = idsOf(control.raft.configuration).map((id) => this.#member(id, now, timing.deadMs));
     // Replacing a voter that was only paused costs little, because it stays a member. Giving up on one without a
@@ -179,7 +179,7 @@ export class MemberHealth {
     return control.raft.hasCaughtUp(id) && (now - reportedAt < timing.deadMs || !this.#members.isAutomatic(id));
   }
 
-  #member(id: NodeId, now: number, deadMs: number): Member {
+  #member(id: NodeId, now: number, deadMs: number): MemberFacts {
     const { control, settings, timing } = this.#context;
     const { addresses, voters } = control.raft.configuration;
     const isLeader = id === this.#context.id;

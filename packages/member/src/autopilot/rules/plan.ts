@@ -3,7 +3,7 @@ import { countInZone, inSpreadOrder } from './zones.js';
 
 // The leader's decisions, as pure functions of what it knows about the members. Discovery plays no part in them.
 
-export interface Member {
+export interface MemberFacts {
   readonly id: NodeId;
   readonly isVoter: boolean;
   readonly isLeader: boolean;
@@ -38,7 +38,7 @@ export interface Member {
 }
 
 export interface Situation {
-  readonly members: readonly Member[];
+  readonly members: readonly MemberFacts[];
   readonly targetVoters: number;
   /** An instance has asked to join and has not been added yet. */
   readonly hasApplicants: boolean;
@@ -47,35 +47,37 @@ export interface Situation {
 }
 
 export interface Plan {
-  readonly promote: readonly Member[];
-  readonly demote: readonly Member[];
-  readonly remove: readonly Member[];
+  readonly promote: readonly MemberFacts[];
+  readonly demote: readonly MemberFacts[];
+  readonly remove: readonly MemberFacts[];
 }
 
-const isLost = (member: Member): boolean => member.isAutomatic && (member.intent !== 'stay' || member.isDead);
-const keptVoters = (members: readonly Member[]): Member[] => members.filter((one) => one.isVoter && !isLost(one));
-const leaves = (member: Member): boolean => member.intent === 'leave';
-const isCandidate = (member: Member): boolean => !member.isVoter && member.isAutomatic && !isLost(member);
+const isLost = (member: MemberFacts): boolean => member.isAutomatic && (member.intent !== 'stay' || member.isDead);
+const keptVoters = (members: readonly MemberFacts[]): MemberFacts[] =>
+  members.filter((one) => one.isVoter && !isLost(one));
+const leaves = (member: MemberFacts): boolean => member.intent === 'leave';
+const isCandidate = (member: MemberFacts): boolean => !member.isVoter && member.isAutomatic && !isLost(member);
 
-export const mayPromote = (member: Member): boolean => isCandidate(member) && member.isStable && member.isResponsive;
+export const mayPromote = (member: MemberFacts): boolean =>
+  isCandidate(member) && member.isStable && member.isResponsive;
 
 /** The leader transfers leadership instead of retiring, which pauses writes for a shorter time. */
-const mayDemote = ({ isLeader, isAutomatic }: Member): boolean => !isLeader && isAutomatic;
+const mayDemote = ({ isLeader, isAutomatic }: MemberFacts): boolean => !isLeader && isAutomatic;
 
-const isGoing = (member: Member): boolean => leaves(member) || member.intent === 'retire';
+const isGoing = (member: MemberFacts): boolean => leaves(member) || member.intent === 'retire';
 
-const stays = ({ intent, isDead }: Member): boolean => intent === 'stay' && !isDead;
+const stays = ({ intent, isDead }: MemberFacts): boolean => intent === 'stay' && !isDead;
 
-const isReliable = (one: Member): boolean => stays(one) && (one.isLeader || (one.isResponsive && one.isCurrent));
+const isReliable = (one: MemberFacts): boolean => stays(one) && (one.isLeader || (one.isResponsive && one.isCurrent));
 
 /** If every member is stopping, those whose applications still use the cluster keep it running. */
-export function withCaretakers(members: readonly Member[]): readonly Member[] {
+export function withCaretakers(members: readonly MemberFacts[]): readonly MemberFacts[] {
   if (members.some(stays)) return members;
   return members.map((member) => (member.isDraining ? { ...member, intent: 'stay' } : member));
 }
 
 /** Whether the members that keep running would have no majority once the others have stopped. */
-function wouldBeStranded(members: readonly Member[]): boolean {
+function wouldBeStranded(members: readonly MemberFacts[]): boolean {
   const voters = members.filter(({ isVoter }) => isVoter);
   const reliable = voters.filter(isReliable);
   return members.some(stays) && 2 * reliable.length <= voters.length;
@@ -86,14 +88,14 @@ function wouldBeStranded(members: readonly Member[]): boolean {
  * restart the cluster. It leaves only if it would strand the members that keep running. They may be about to stop too, so
  * that decision waits until no further stop has been announced for a while (`isQuiet`), or for caretakers to finish.
  */
-export function withKeptVotes(members: readonly Member[], isQuiet: boolean): readonly Member[] {
+export function withKeptVotes(members: readonly MemberFacts[], isQuiet: boolean): readonly MemberFacts[] {
   const offering = members.filter((one) => one.mayReturn && one.isVoter && isGoing(one));
   const isScalingDown = isQuiet && members.some((one) => stays(one) && !one.isDraining);
   if (wouldBeStranded(members) && (isScalingDown || offering.some(({ isUrgent }) => isUrgent))) return members;
   return members.map((one) => (offering.includes(one) ? { ...one, intent: 'stop' } : one));
 }
 
-const hasLiveMajority = (voters: readonly Member[]): boolean =>
+const hasLiveMajority = (voters: readonly MemberFacts[]): boolean =>
   2 * voters.filter(({ isResponsive }) => isResponsive).length > voters.length;
 
 /** A cluster that is switching from fixed peers keeps its size until all voters have switched. */
@@ -103,7 +105,7 @@ function wantedVoters({ members, targetVoters }: Situation): number {
 }
 
 /** Whether the cluster needs another voter, and an applicant or a learner may soon become one. */
-function expectsSuccessor(situation: Situation, promote: readonly Member[] = []): boolean {
+function expectsSuccessor(situation: Situation, promote: readonly MemberFacts[] = []): boolean {
   const { members, hasApplicants } = situation;
   if (keptVoters(members).length + promote.length >= wantedVoters(situation)) return false;
   return hasApplicants || members.some((member) => isCandidate(member) && !promote.includes(member));
@@ -113,7 +115,7 @@ function expectsSuccessor(situation: Situation, promote: readonly Member[] = [])
  * The voter to which a stopping leader transfers leadership. Voters with fixed peers come last, because they do not run
  * the autopilot.
  */
-export function successorOf({ members }: Situation): Member | undefined {
+export function successorOf({ members }: Situation): MemberFacts | undefined {
   if (members.some(({ isLeader, intent }) => isLeader && intent === 'stay')) return undefined;
   const ready = keptVoters(members)
     .filter(({ isResponsive, isCurrent }) => isResponsive && isCurrent)
@@ -144,7 +146,7 @@ export function planOf(situation: Situation): Plan {
  * The learners to promote now. A vacancy stays open for a learner in a better zone that has caught up, because within
  * seconds it is either eligible or no longer current. Otherwise the first to respond would win, which favors the leader's zone.
  */
-function successors(members: readonly Member[], vacancies: number): Member[] {
+function successors(members: readonly MemberFacts[], vacancies: number): MemberFacts[] {
   if (vacancies === 0) return [];
   const awaited = members.filter((one) => isCandidate(one) && one.zone !== '' && one.isCurrent && !mayPromote(one));
   return inSpreadOrder([...members.filter(mayPromote), ...awaited], keptVoters(members))
@@ -156,22 +158,24 @@ function successors(members: readonly Member[], vacancies: number): Member[] {
  * While all voters are healthy, replaces one with a learner whose zone has at least two voters fewer. Each swap makes the
  * distribution more even, so the swaps end. The leader keeps its vote, because such a zone always has another voter.
  */
-function zoneSwap(members: readonly Member[]): Omit<Plan, 'remove'> | undefined {
+function zoneSwap(members: readonly MemberFacts[]): Omit<Plan, 'remove'> | undefined {
   const voters = members.filter(({ isVoter }) => isVoter);
   if (!voters.every(isReliable)) return undefined;
-  const byVoters = (a: Member, b: Member): number => countInZone(voters, a) - countInZone(voters, b);
+  const byVoters = (a: MemberFacts, b: MemberFacts): number => countInZone(voters, a) - countInZone(voters, b);
   const learner = members.filter((one) => mayPromote(one) && one.isProven && one.zone !== '').toSorted(byVoters)[0];
   const voter = voters.filter(mayDemote).toSorted(byVoters).at(-1);
   return learner && voter && byVoters(voter, learner) >= 2 ? { promote: [learner], demote: [voter] } : undefined;
 }
 
-function retiringVoters(situation: Situation, promote: readonly Member[]): Member[] {
+function retiringVoters(situation: Situation, promote: readonly MemberFacts[]): MemberFacts[] {
   const voters = situation.members.filter(({ isVoter }) => isVoter);
-  const rank = (one: Member): number => [leaves(one), one.isDead, isLost(one), !one.isResponsive, true].indexOf(true);
+  const rank = (one: MemberFacts): number =>
+    [leaves(one), one.isDead, isLost(one), !one.isResponsive, true].indexOf(true);
   const others = voters.filter(mayDemote).toSorted((a, b) => rank(a) - rank(b));
   // Within a rank, a voter goes first if it leaves more voters behind in its zone.
   const certain = [...voters.filter((one) => !mayDemote(one)), ...promote];
-  const leftBehind = (one: Member): number => countInZone([...certain, ...others.slice(others.indexOf(one) + 1)], one);
+  const leftBehind = (one: MemberFacts): number =>
+    countInZone([...certain, ...others.slice(others.indexOf(one) + 1)], one);
   const ranked = others.toSorted((a, b) => rank(a) - rank(b) || leftBehind(b) - leftBehind(a));
   // A dead or stopping voter loses its vote only to a successor. Healthy voters are demoted only if they exceed the
   // target without counting a leader that is about to stop.
@@ -182,11 +186,11 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
   const dead = ranked.filter((one) => one.isDead && !retiring.includes(one));
   retiring.push(...dead.slice(0, Math.max(0, promote.length - retiring.length)));
   // A leaving voter gives up its vote even without a successor, but waits for an expected one while it has time.
-  const mayGo = (one: Member): boolean =>
+  const mayGo = (one: MemberFacts): boolean =>
     (leaves(one) || (isGoing(one) && keptVoters(voters).length + promote.length > 0)) &&
     (one.isUrgent || !expectsSuccessor(situation, promote));
   retiring.push(...ranked.filter((one) => mayGo(one) && !retiring.includes(one)));
-  const remaining = (): Member[] => [...voters, ...promote].filter((member) => !retiring.includes(member));
+  const remaining = (): MemberFacts[] => [...voters, ...promote].filter((member) => !retiring.includes(member));
   // A leader that leaves and has nobody to transfer to passes the cluster on to the voters that will restart.
   const leader = voters.find(({ isLeader }) => isLeader);
   const heirs = remaining().filter((member) => member !== leader && !member.isDead);
@@ -201,14 +205,14 @@ function retiringVoters(situation: Situation, promote: readonly Member[]): Membe
 }
 
 /** Whether a member votes, or is certain not to be needed as a voter. */
-export function hasJoined(situation: Situation, member: Member): boolean {
+export function hasJoined(situation: Situation, member: MemberFacts): boolean {
   const kept = keptVoters(situation.members);
   const areAlive = kept.every(({ isAutomatic, isResponsive }) => isResponsive || !isAutomatic);
   return member.isVoter || (kept.length >= wantedVoters(situation) && areAlive);
 }
 
 /** Whether a stopping member has nothing left to hand over. */
-export function mayStop(situation: Situation, member: Member): boolean {
+export function mayStop(situation: Situation, member: MemberFacts): boolean {
   const others = situation.members.filter(({ id, isDead }) => id !== member.id && !isDead);
   if (!member.isVoter) return !leaves(member);
   // The members that leave need a quorum to be removed.

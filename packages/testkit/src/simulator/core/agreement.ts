@@ -1,12 +1,12 @@
 import type { NodeId } from '@raft/core';
 import type { Raft } from '@raft/core/consensus';
 import { membersOf } from '../shared/ledger.js';
-import type { Member } from './member.js';
+import type { SimulatedMember } from './member.js';
 
 /** Returns why the healthy members have not converged, or undefined if they have. `broken` members never recover. */
 export function disagreement(
-  members: readonly Member[],
-  leader: Member | undefined,
+  members: readonly SimulatedMember[],
+  leader: SimulatedMember | undefined,
   broken: ReadonlySet<NodeId>,
 ): string | undefined {
   if (leader === undefined) return 'there is no leader';

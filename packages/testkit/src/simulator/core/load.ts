@@ -1,7 +1,7 @@
 import type { NodeId } from '@raft/core';
 import type { EventQueue } from '../shared/event-queue.js';
 import type { Rng } from '../shared/rng.js';
-import type { Member } from './member.js';
+import type { SimulatedMember } from './member.js';
 import type { CoreProfile } from './profile.js';
 
 /** The parts of the simulation that the load generator uses. */
@@ -9,8 +9,8 @@ export interface CoreLoadScene {
   readonly agenda: EventQueue;
   readonly rng: Rng;
   readonly profile: CoreProfile;
-  readonly members: readonly Member[];
-  readonly leader: Member | undefined;
+  readonly members: readonly SimulatedMember[];
+  readonly leader: SimulatedMember | undefined;
   readonly isFaultPhase: boolean;
   /** Whether a fault has suspended proposals. */
   readonly isSilent: boolean;
@@ -59,7 +59,7 @@ function change(scene: CoreLoadScene): void {
 }
 
 /** Usually picks the leader, but sometimes a stale leader that has not stepped down yet. */
-function someMember(scene: CoreLoadScene): Member {
+function someMember(scene: CoreLoadScene): SimulatedMember {
   const leaders = scene.members.filter((member) => member.isUp && member.host.raft.role === 'leader');
   if (leaders.length > 0 && scene.rng.chance(0.7))
     return scene.rng.chance(0.6) ? (scene.leader ?? scene.rng.pick(leaders)) : scene.rng.pick(leaders);
