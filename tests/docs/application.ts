@@ -23,7 +23,7 @@ export function createApplication(
     writeFileSync(join(cwd, name.replace(/ts$/, 'js')), ts.transpileModule(text, { compilerOptions }).outputText);
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   function start(line: string) {
-    const program = `exec env ${line.replace(/npx tsx (\w+)\.ts/, `"${process.execPath}" $1.js`)}`;
+    const program = `exec env ${line.replace(/npx tsx ([\w-]+)\.ts/, `"${process.execPath}" $1.js`)}`;
     return stopAfterTest(startLine(line.startsWith('raft-') ? line : program, { cwd, env }));
   }
   async function type(line: string): Promise<string> {
