@@ -44,7 +44,7 @@ test('three servers replicate the state machine, and keep its data when a disk i
     } else {
       const output = await type(step.replace('npx raft-', 'raft-'));
       const promised = / # (.*)/.exec(step)?.[1];
-      if (promised !== undefined) expect(output, step).toBe(`${promised}\n`);
+      if (promised !== undefined) expect({ step, output }).toEqual({ step, output: `${promised}\n` });
     }
   }
 
