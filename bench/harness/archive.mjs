@@ -30,7 +30,7 @@ export async function startArchiver(peers, directory) {
 }
 
 /**
- * Runs a command in a new process, so that the peak memory is that of this command.
+ * Runs a command in a new process, so that the peak memory covers only this command.
  * @template {keyof ReaderCommands} Name
  * @param {string} directory
  * @param {Name} name

@@ -3,8 +3,8 @@ import { crc32 } from '@raft/core/internal';
 import type { Selection } from './selection.js';
 
 /**
- * Describes the rows that a consumer has: those of `backup` and the entries after it up to `index`, and then the first `offset`
- * differences to the backup `next`. Before the end of the `initial` rows, `backup` is empty.
+ * Describes the rows that a consumer has: the state of `backup` with the later entries up to `index` applied, and then the first
+ * `offset` differences to the backup `next`. Before the end of the `initial` rows, `backup` is empty.
  *
  * Consumers store cursors, so their text cannot change: `1`, a checksum of the selection, and these fields, joined by dots.
  */

@@ -21,7 +21,7 @@ import { Selection, type SelectionOptions } from './selection.js';
 export interface WriteBackupOptions extends ReplayOptions, Pick<SelectionOptions<unknown, string>, 'stateMachine'> {
   /**
    * With `joinCluster`, the key-value store comes from the last backup before the point. Jobs and `once` may then repeat work that
-   * the rows already show, so this must be true unless the point is that of a backup. Default: false.
+   * the rows already show, so this must be true unless the point is exactly at a backup. Default: false.
    */
   readonly acceptOlderKeys?: boolean | undefined;
 }

@@ -38,7 +38,7 @@ export async function averageEntryBytes(
     }
     return total / count;
   } catch (error) {
-    // The snapshot covers these entries, so the node can start without them. Whoever needs one gets the error.
+    // The snapshot covers these entries, so the node can start without them. A later read of one reports the error.
     if (isCorrupt(error)) return undefined;
     throw error;
   }
