@@ -2,17 +2,20 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'vitest';
 import { RaftError, seededRandom } from '@raft/core';
 import { inspectFileStorage } from '@raft/storage-file';
-import { isExhaustive, sweepOffset } from '../../../tests/support/tier.js';
+import { seed } from '../../../tests/support/seed.js';
+import { isExhaustive } from '../../../tests/support/tier.js';
 import { cases, directory, freezeDate, makeDisk, outcome, start } from './support/changes.js';
 import type { Case } from './support/changes.js';
 import { faults } from './support/simulated-disk.js';
 import type { Fault, SimulatedDisk } from './support/simulated-disk.js';
 
 /**
- * The long tier injects every kind of fault at every operation. Otherwise, operations are sampled, with a different
- * sample of the mutating operations for each kind of fault.
+ * `--exhaustive` injects every kind of fault at every operation. Otherwise, the seed selects a sample, with different
+ * mutating operations for each kind of fault.
  */
 const stride = 3;
+/** The initial read-only operations are repetitive, so sample them more sparsely. */
+const readStride = 17;
 
 /** Runs the repair or recovery until it succeeds, fails or is killed. */
 async function run(disk: SimulatedDisk, { work }: Case, copyTo: string): Promise<'done' | 'failed' | 'killed'> {
@@ -56,10 +59,9 @@ describe('storage-file: repair and recovery are atomic', () => {
       for (const [way, kind] of faults.entries()) {
         const next = (at: number): number => {
           if (isExhaustive) return at + 1;
-          // The initial read-only operations are repetitive, so sample them more sparsely.
-          return at < firstChange ? Math.min(at + 17, firstChange + ((way + sweepOffset) % stride)) : at + stride;
+          return at < firstChange ? Math.min(at + readStride, firstChange + ((way + seed) % stride)) : at + stride;
         };
-        for (let at = 1; ; at = next(at)) {
+        for (let at = isExhaustive ? 1 : 1 + (seed % readStride); ; at = next(at)) {
           const disk = made.clone(seededRandom(at));
           disk.failAt(at, kind);
           const ended = await run(disk, one, '/copy');

@@ -5,6 +5,7 @@ import { beforeEach, describe, test } from 'vitest';
 import { seededRandom, StorageError } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { seed } from '../../../tests/support/seed.js';
 import { contentOf, entry, identity, snapshotOf } from './support/model.js';
 import type { Content } from './support/model.js';
 
@@ -221,7 +222,6 @@ describe('storage-file: corruption', () => {
   });
 
   test('never returns wrong data after a bit flips in a cleanly closed log', async () => {
-    const seed = 7;
     const random = seededRandom(seed);
     const directory = join(root, 'data');
     const storage = fileStorage({ directory, segmentBytes: 128 * 1024 });
