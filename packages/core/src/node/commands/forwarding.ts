@@ -226,7 +226,10 @@ export class Forwarding {
     return this.#remove(message);
   }
 
-  /** Handles a response for only the first commands (`runner/forwarded-queue.ts`). The rest becomes a message with the next ID. */
+  /**
+   * Handles a response for only the first commands (`definitions/rows/forwarded-queue.ts`). The rest becomes a message with
+   * the next ID.
+   */
   #takeFirst(message: ForwardedMessage, count: number, now: number): readonly ForwardedPart[] {
     const taken: ForwardedPart[] = [];
     for (let left = count; left > 0;) {
