@@ -49,6 +49,13 @@ describe('the cluster keeps its promises when the operator', () => {
   });
 });
 
+// A change to the order of the draws gives this seed another run, so check it with `pnpm simulate --log` afterward.
+test('a learner that the leader reached despite a wrong address may report its removal', async () => {
+  const { failure, log } = await simulateOperator({ seed: 875_842_787, log: true });
+  expect(failure).toBeUndefined();
+  expect(log.join('\n')).toContain('1 warn: entry 398 removed this node');
+});
+
 test('a seed repeats its run exactly, with or without a log', async () => {
   const hashes = new Set<string>();
   for (const seed of seedsUpTo(3)) {

@@ -62,8 +62,9 @@ export const slips: Readonly<Record<string, Slip>> = {
       const addresses = { [id]: operator.world.network.newAddress() };
       await operator.attempt({ learners: [id], addresses }, ['ok'], { allowUnreachable: true });
       await operator.complete({ remove: [id] });
-      // The cluster never reached the node, so that removal must not be reported to it.
-      server!.mayBeRemoved = mayBeRemoved;
+      // That removal must not be reported to a node that the cluster never reached. The leader can reach a former member
+      // at its old address, however, and that node really has been a learner.
+      if (server!.status?.leaderId === undefined) server!.mayBeRemoved = mayBeRemoved;
       if (!server!.isUp) await server!.start();
     },
   },
