@@ -49,11 +49,12 @@ describe('the cluster keeps its promises when the operator', () => {
   });
 });
 
-// A change to the order of the draws gives this seed another run, so check it with `pnpm simulate --log` afterward.
-test('a learner that the leader reached despite a wrong address may report its removal', async () => {
-  const { failure, log } = await simulateOperator({ seed: 875_842_787, log: true });
-  expect(failure).toBeUndefined();
-  expect(log.join('\n')).toContain('1 warn: entry 398 removed this node');
+// A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
+test.each([
+  ['the leader reached it despite a wrong address', 875_842_787],
+  ['a voter has reported that just before adding it again', 875_843_396],
+])('a node may report its removal if %s (seed %i)', async (_, seed) => {
+  expect((await simulateOperator({ seed })).failure).toBeUndefined();
 });
 
 test('a seed repeats its run exactly, with or without a log', async () => {

@@ -46,6 +46,8 @@ export class Server {
   hasLostDisk = false;
   /** Whether a removal of this node was requested, so that the node may report one. */
   mayBeRemoved = false;
+  /** The configuration that has added it again. Until that arrives, it may still hear of its earlier removal. */
+  readdedAt = 0;
   /** Whether it is a former member with its old address or data, so that peers may find it without being told where. */
   isKnownToPeers = false;
   readonly #world: World;
@@ -87,6 +89,7 @@ export class Server {
     this.disk = this.#newDisk();
     this.bootstrap = undefined;
     this.hasLostDisk = true;
+    this.readdedAt = 0;
   }
 
   async start(): Promise<void> {
@@ -161,7 +164,10 @@ export class Server {
     world.roleChanged(this, node.status().role);
     node.on('role', ({ role }) => world.roleChanged(this, role));
     node.on('snapshot', ({ source }) => source === 'installed' && world.count('snapshotsInstalled'));
-    node.on('removed', () => world.check(this.mayBeRemoved, `node ${this.id} was told that it was removed`));
+    node.on('removed', () => {
+      const isExpected = this.mayBeRemoved || node.status().membership.index < this.readdedAt;
+      world.check(isExpected, `node ${this.id} was told that it was removed`);
+    });
     node.on('fatal', ({ error }) => {
       world.check(this.hasFailingStateMachine, `node ${this.id} failed: ${messageOf(error)}`);
       void this.stop('kill');

@@ -104,8 +104,11 @@ async function carryOut(operator: Operator, rng: Rng, plan: Plan): Promise<void>
     await operator.complete(change);
   }
   for (const id of change.remove ?? []) await world.retire(operator.server(id));
-  // A node that returns with its data really was removed, and may say so until now.
-  for (const server of newcomers) server.mayBeRemoved = false;
+  // A node that returns with its data really was removed, and may say so until it has received the change.
+  for (const server of newcomers.filter(({ mayBeRemoved }) => mayBeRemoved)) {
+    server.mayBeRemoved = false;
+    server.readdedAt = Math.max(...operator.members.map(({ status }) => status?.membership.index ?? 0));
+  }
   if (intent.members.length === 1 && newcomers.length > 0) {
     world.count('clustersGrownFromOne');
     // The founder must not be able to form a cluster alone at its next start.
