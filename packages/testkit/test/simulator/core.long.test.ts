@@ -34,6 +34,10 @@ describe('a simulated cluster', () => {
     run(firstSeed, 5, new CoreCoverage(), nodes);
   });
 
+  it('does not add a voter that was removed before it learned the UUID (seed 875844821)', () => {
+    run(875_844_821, 1, new CoreCoverage());
+  });
+
   it('injects only the requested faults', () => {
     const faults = (onlyFaults?: number[]): string[] =>
       simulateCore({ seed: 7, nodes: 5, onlyFaults, log: true }).log.flatMap(
