@@ -15,6 +15,7 @@ interface Run {
   readonly release: Release;
   /** When its migration to each version first gave the correct result. */
   readonly correctAt: Record<number, number>;
+  hasDisagreed?: true;
   replacedAt?: number;
 }
 
@@ -55,11 +56,19 @@ export class Migrations {
     for (const earlier of this.#runs) if (earlier.id === id) earlier.replacedAt ??= agenda.now;
     this.#runs.push(run);
     return (version) => {
-      if (release.fault === 'disagrees' && version === release.version && this.loggedVersion < version)
+      if (release.fault === 'disagrees' && version === release.version && this.loggedVersion < version) {
+        run.hasDisagreed = true;
         return ` on ${id}`;
+      }
       if (hasVersion(release, version)) run.correctAt[version] ??= agenda.now;
       return '';
     };
+  }
+
+  /** Whether the fault has ended while the member's current process was migrating, so that two of its runs differ. */
+  hasGivenTwoResults(id: NodeId): boolean {
+    const { correctAt, hasDisagreed, release } = this.#runs.findLast((run) => run.id === id)!;
+    return hasDisagreed === true && release.version in correctAt;
   }
 
   failed(id: NodeId): void {

@@ -152,10 +152,10 @@ export class Versions implements VersionedRun {
     const [version, release] = [this.#migrations.loggedVersion, this.#operator.releaseOf(id)];
     const causes = [error, (error as Error).cause];
     const isTooOld = release.version < version && causes.some((one) => one instanceof CommandVersionError);
-    const isWithdrawn =
-      release.fault === 'withdraws' && version > 0 && causes.some((one) => one instanceof InvalidArgumentError);
-    if (!isTooOld && !isWithdrawn) return false;
-    this.#count('rollbacksRefused');
+    const isInvalid = causes.some((one) => one instanceof InvalidArgumentError);
+    const isWithdrawn = isInvalid && release.fault === 'withdraws' && version > 0;
+    if (isTooOld || isWithdrawn) this.#count('rollbacksRefused');
+    else if (!isInvalid || !this.#migrations.hasGivenTwoResults(id)) return false;
     this.#operator.install(id, { version, isHeld: true });
     return true;
   }
