@@ -51,9 +51,9 @@ describe('the cluster keeps its promises when the operator', () => {
 
 // A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
 test.each([
-  ['the leader reached it despite a wrong address', 875_842_787],
-  ['a voter has reported that just before adding it again', 875_843_396],
-])('a node may report its removal if %s (seed %i)', async (_, seed) => {
+  ['the leader reaches it despite a wrong address', 875_842_787],
+  ['a report of its removal arrives after its addition', 875_843_396],
+])('a removed node is added again when %s (seed %i)', async (_, seed) => {
   expect((await simulateOperator({ seed })).failure).toBeUndefined();
 });
 

@@ -330,6 +330,32 @@ describe('a node that is added again', () => {
       expect(removals(member)).toBe(0);
     },
   );
+
+  test('ignores a report of its old removal that arrives together with its addition', async () => {
+    await start();
+    cluster.network.isolate('3');
+    await change({ remove: ['3'] });
+    await cluster.clock.advance(1000);
+    const held: Message[] = [];
+    const isHeld = (message: Message) => 'removedBy' in message || ('entries' in message && message.entries.length > 0);
+    const stopHolding = cluster.network.block(
+      (message) => message.to === '3' && isHeld(message) && held.push(message) > 0,
+    );
+    cluster.network.heal();
+    await cluster.clock.until(() => held.length > 0, 'a voter reports the removal');
+    await change({ learners: ['3'], addresses: { 3: 'new:3' } });
+    await cluster.clock.advance(500);
+    // A node ignores the report anyway if it has just heard from a leader.
+    const unblock = cluster.network.block(({ to }) => to === '3');
+    await cluster.clock.advance(1000);
+    stopHolding();
+    unblock();
+    for (const message of held) cluster.transport(message.from).send(leader().status().groupId, [message]);
+    await cluster.clock.advance(1000);
+    const member = cluster.member('3');
+    expect(member.node.status()).toMatchObject({ role: 'learner', removed: false });
+    expect(removals(member)).toBe(0);
+  });
 });
 
 test('a removed node that returns too late to receive the whole log still learns of its removal', async () => {
