@@ -38,12 +38,12 @@ export function disagreement(
 }
 
 /**
- * The cluster began without a UUID, and the member was removed and added again before it learned the UUID. The leader
- * no longer knows its storage, so the member treats its own cluster as a foreign one and must be wiped
- * (release-notes/upgrading-previews.md).
+ * The cluster began without a UUID, as it does if its first leader fails early, and the member was removed before it learned
+ * the UUID. The leader no longer knows its storage, so the member treats its own cluster as a foreign one and must be wiped.
  */
 export function isTakenForForeign(id: NodeId, member: Raft, leader: Raft): boolean {
   const isUnrecorded = leader.configuration.stores[id] === undefined;
-  const isNamed = member.clusterUuid !== '' || leader.clusterUuid === '';
+  const isNamed =
+    member.clusterUuid !== '' || member.configuration.clusterUuid !== undefined || leader.clusterUuid === '';
   return !isNamed && isUnrecorded && member.configuration.stores[id] !== undefined;
 }
