@@ -8,8 +8,8 @@ export { testStateMachine } from './test-state-machine.js';
 export type { TestStateMachine, TestStateMachineOptions } from './test-state-machine.js';
 
 // Runs the simulator on many seeds in worker threads.
-export { simulateMany } from './simulator/batch/batch.js';
-export type { BatchOptions } from './simulator/batch/batch.js';
+export { simulateMany } from './simulator/batch/simulate-many.js';
+export type { BatchOptions } from './simulator/batch/options.js';
 
 export * from './browser.js';
 

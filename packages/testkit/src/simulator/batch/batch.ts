@@ -1,54 +1,15 @@
 import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
-import type { SimulationOptions } from '../node/options.js';
+import type { Worker } from 'node:worker_threads';
 import { checkOptions, checkInteger, MAX_SEED } from '../shared/options.js';
 import type { RunResult } from '../shared/options.js';
-import { execute, packageLevels } from './levels.js';
+import { execute } from './levels.js';
 import type { Levels, Run } from './levels.js';
+import type { BatchOptions } from './options.js';
 import { failureReport, replay, summary } from './report.js';
 import type { Totals } from './report.js';
 import { inThread } from './thread.js';
-
-export interface BatchOptions {
-  readonly from: number;
-  readonly seeds: number;
-  /** The simulation level: whole nodes, or only their Raft cores, which is faster. Default: `node`. */
-  readonly level?: 'node' | 'core' | undefined;
-  /** Number of nodes. Default: each seed determines its own, from 1 to 9. */
-  readonly nodes?: number | undefined;
-  /** See {@link SimulationOptions.checkpoints}. Only for the node level. */
-  readonly checkpoints?: boolean | undefined;
-  /**
-   * Number of threads. Default: one per CPU. With 1, all runs use the calling thread, so a run that hangs cannot time
-   * out.
-   */
-  readonly workers?: number | undefined;
-  readonly onlyFaults?: readonly number[] | undefined;
-  /** See {@link SimulationOptions}. With a state machine or storage backend under test, all runs share the calling thread. */
-  readonly stateMachine?: SimulationOptions['stateMachine'];
-  readonly storage?: SimulationOptions['storage'];
-  /** Whether the batch fails if it does not cover every situation. Default: false. */
-  readonly demandCoverage?: boolean | undefined;
-  /** Whether to print the hash of each seed. Default: false. */
-  readonly hashes?: boolean | undefined;
-  /** Whether to print every event of each run. Default: false. */
-  readonly printLog?: boolean | undefined;
-  /**
-   * Whether to report only the seed and message of a failure, without shrinking it or writing its log. Default: false.
-   */
-  readonly brief?: boolean | undefined;
-  /** Folder for the log of a failed run. Default: `reports`. */
-  readonly logFolder?: string | undefined;
-  /** Timeout for each seed in a separate thread, in milliseconds; most take less than one second. Default: 300,000. */
-  readonly seedTimeoutMs?: number | undefined;
-  /**
-   * The shell command that failure reports print for reproducing a failed seed. If omitted, they print an equivalent
-   * `simulate()` call.
-   */
-  readonly command?: string | undefined;
-}
 
 interface Batch extends Omit<BatchOptions, 'level'> {
   /** Only `pnpm simulate` offers levels other than `node` and `core`, because they run no code of the caller's. */
@@ -66,15 +27,6 @@ interface Engine {
 interface Unfinished {
   readonly unfinished: Run;
   readonly why: string;
-}
-
-/**
- * Runs many seeds, stops at the first failure and reports how to reproduce it. Returns the exit code. Throws a
- * RangeError for invalid options.
- */
-export function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
-  const startWorker = (): Worker => new Worker(new URL('worker.js', import.meta.url));
-  return runBatch(options, { levels: packageLevels, startWorker }, print);
 }
 
 export async function runBatch(options: Batch, engine: Engine, print: (line: string) => void): Promise<number> {
