@@ -358,6 +358,26 @@ describe('a node that is added again', () => {
   });
 });
 
+test("a removed learner learns of its removal from a report that arrives together with a leader's message", async () => {
+  await start({ options: { quiesce: true } });
+  await change({ learners: ['3'] });
+  await expectWrite();
+  await cluster.clock.advance(50);
+  const held: Message[] = [];
+  const stopHolding = cluster.network.block((message) => message.to === '3' && held.push(message) > 0);
+  await change({ remove: ['3'] });
+  await cluster.clock.advance(2000);
+  const { node } = await cluster.recreate('3');
+  await node.start();
+  await cluster.clock.advance(2000);
+  stopHolding();
+  const report = held.findLast((message) => 'removedBy' in message)!;
+  for (const message of [report, held.find(({ type }) => type === 'appendEntries')!])
+    cluster.transport(message.from).send(leader().status().groupId, [message]);
+  await cluster.clock.advance(1000);
+  expect(node.status()).toMatchObject({ leaderId: '1', removed: true });
+});
+
 test('a removed node that returns too late to receive the whole log still learns of its removal', async () => {
   await start({ options: { maxMessageBytes: 1024 } });
   await cluster.member('3').node.stop();

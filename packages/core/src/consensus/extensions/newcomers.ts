@@ -30,7 +30,9 @@ export function recordLeaderLog(state: Follower, { entries, leaderCommit, prevLo
 
 /** Reports a committed configuration that removes this node, unless a later entry may add it again. */
 export function reportRemoval(state: RaftState): void {
-  const { configurationIndex, leaderIndex, log } = state;
+  const { configuration, configurationIndex, id, leaderIndex, log, rare } = state;
+  // A voter's late report can arrive in the same step as the entry that adds this node again.
+  if (configurationIndex > (rare?.removed ?? Infinity) && membersOf(configuration).has(id)) rare!.removed = undefined;
   if (configurationIndex > log.commitIndex || configurationIndex === state.removalCheckedAt) return;
   if (log.lastIndex < leaderIndex) return;
   state.removalCheckedAt = configurationIndex;
