@@ -1,2 +1,0 @@
-// Deprecated entry point: import from @raft/net instead.
-export * from '@raft/net/compat';
