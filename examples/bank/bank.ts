@@ -3,7 +3,6 @@ import { defineTables, table } from '@raft/core';
 
 export const bank = defineTables({
   version: 1,
-  replicate: 'rows',
   tables: { accounts: table<{ balance: number }>() },
   commands: {
     deposit(db, name: string, amount: number) {

@@ -26,7 +26,6 @@ const totalsOf = (db: Database<typeof tables>) =>
 /** Version 1 has a row per job, uses the leader's clock instead of each worker's, and gives up a job after three attempts. */
 export const jobs = defineTables({
   version: 1,
-  replicate: 'rows',
   previous: v0,
   tables,
   split: (old) => ({

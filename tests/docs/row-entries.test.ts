@@ -9,7 +9,7 @@ import { root } from '../repo/files.js';
 import { blocksOf } from './documents.js';
 
 /** A distance also counts the entries that record the time, so it varies between runs. */
-const withoutDistance = (entry: string): string => entry.replace(/\],[1-9]\d*,/, '],N,');
+const withoutDistance = (entry: string): string => entry.replace(/",[1-9]\d*,/, '",N,');
 
 it("the tutorial's bank logs the row entries that the reference shows", async () => {
   // The example's imports resolve only inside the repository.
@@ -24,7 +24,12 @@ it("the tutorial's bank logs the row entries that the reference shows", async ()
   const storage = memoryStorage();
   const { transport } = memoryNetwork();
   await using node = await startNode({ id: '1', bootstrap: { 1: 'a' }, transport, storage, stateMachine: bank() });
-  for (const entry of documented) await Promise.allSettled([node.propose(JSON.parse(entry)[1], { timeoutMs: 60_000 })]);
+  const calls = [
+    ['deposit', 'ada', 100],
+    ['deposit', 'ada', 5],
+    ['withdraw', 'ada', 500],
+  ];
+  for (const call of calls) await Promise.allSettled([node.propose(call, { timeoutMs: 60_000 })]);
 
   const entries = await storage.entries(1, node.status().lastIndex, Number.POSITIVE_INFINITY);
   const logged = entries.map(({ data }) => new TextDecoder().decode(data)).filter((text) => text.includes('$rows'));
