@@ -16,12 +16,12 @@ interface State {
 
 const initial: State = { lastId: 0, jobs: [] };
 
-/** The first release. It is never edited, because it runs until every member has the next version. */
+/** The first release, which runs until every member has the next version. Each command copies all jobs, so the queue must stay short. */
 export const jobs = defineStateMachine({
   initial,
   commands: {
     add(state, task: string): number {
-      if (state.jobs.length >= 10_000) throw new Error('the queue is full (10,000 jobs); retry later');
+      if (state.jobs.length >= 1000) throw new Error('the queue is full (1,000 jobs); retry later');
       state.jobs.push({ id: ++state.lastId, task, attempt: 0, retryAt: 0 });
       return state.lastId;
     },
