@@ -41,4 +41,4 @@ export const centsShop = defineTables({
   queries: {},
 });
 
-export const commandsShop = defineTables({ version: 1, tables, commands, queries: {} });
+export const commandsShop = defineTables({ version: 1, replicate: 'commands', tables, commands, queries: {} });

@@ -1,12 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { defineStateMachine, defineTables, table } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, table } from '@raft/core';
 import { describe, expect, test } from 'vitest';
 import { archiveStatus, writeBackup } from '../src/index.js';
 import { centsShop, commands, commandsShop, longNote, type Order, shop, tables } from './shop.js';
 import { archivedWorld, gone, invalid, pricesOf, World } from './support.js';
 
-const notRows = { ...invalid, message: expect.stringContaining("replicate: 'rows'") };
+const notRows = { ...invalid, message: expect.stringContaining('does not use defineTables') };
 
 describe('a migration', () => {
   test('causes a backup, and no point between the two can be restored', async () => {
@@ -93,6 +93,7 @@ describe('the archiver', () => {
   test.each([
     ['tables that log commands', commandsShop],
     ['a state machine without tables', defineStateMachine({ initial: {}, commands: { put() {} }, queries: {} })],
+    ['objects', defineObjects({ version: 1, initial: {}, commands: { put() {} }, queries: {} })],
   ])('refuses %s', async (_, stateMachine) => {
     const world = await World.start({ stateMachine });
     await world.call('put', 'a', 1);
@@ -109,6 +110,28 @@ describe('the archiver', () => {
     await world.sync();
     expect(await world.feed({ since: 0 })).toEqual(['call', 'initial a:->1 b:->2']);
   });
+
+  test.each([undefined, 1])(
+    'starts after objects of version %s are split, and skips their entries',
+    async (version) => {
+      const previous = defineObjects({
+        version,
+        initial: { price: 0, note: longNote },
+        commands: { put: (order, price: number) => void (order.price = price) },
+        queries: {},
+      });
+      const world = await World.start({ stateMachine: previous });
+      for (const key of ['a', 'orders/a']) for (const price of [1, 2]) await world.call('put', key, price);
+      await world.call('$delete' as 'remove', 'orders/a');
+      const split = ({ price }: Order) => ({ orders: { price } });
+      const stateMachine = defineTables({ version: 2, previous, split, tables, commands, queries: {} } as never);
+      await world.deploy(stateMachine, 2);
+      await world.call('put', 'b', 3);
+      await world.sync();
+      for (const options of [{}, { stateMachine }])
+        expect(await world.feed({ since: 0, ...options })).toEqual(['call', 'initial a:->2 b:->3']);
+    },
+  );
 
   test('stops at a switch to commands, and continues with a gap after a switch back', async () => {
     const common = { tables, commands, queries: {} };

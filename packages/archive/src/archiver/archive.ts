@@ -25,7 +25,7 @@ export interface ArchiveOptions {
 
 /**
  * Copies a cluster's backups and committed row entries into `directory`, and continues where an earlier call has ended. The cluster
- * must use `defineTables` with `replicate: 'rows'`. It keeps nothing for the archive: if every member has compacted entries that
+ * must use `defineTables` without `replicate: 'commands'`. It keeps nothing for the archive: if every member has compacted entries that
  * the archive lacks, a new backup takes their place.
  *
  * Retries while the cluster is unavailable. Rejects with the errors of `node:fs`, with `RAFT_STORAGE_IN_USE` if the directory has

@@ -264,5 +264,5 @@ export class Archiver {
 
 const notRows = (): InvalidArgumentError =>
   new InvalidArgumentError(
-    "cannot archive this cluster: its active version does not use defineTables with replicate: 'rows'; take backups instead",
+    "cannot archive this cluster: its active version does not use defineTables, or has replicate: 'commands'; take backups instead",
   );

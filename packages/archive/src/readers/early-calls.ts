@@ -17,6 +17,16 @@ export async function firstTime(directory: string, backup: Backup): Promise<numb
   return backup.time;
 }
 
+/**
+ * The entries of `defineStateMachine` and `defineObjects` hold patches of an encoded value, which have none of the shapes in
+ * `row-changes.ts`. The id does not tell them apart, because an object's key may look like `table/key`.
+ */
+function isRowChange(change: unknown): boolean {
+  if (!Array.isArray(change)) return typeof change === 'object' && change !== null;
+  if (change.length < 2) return change.every((row) => typeof row === 'object');
+  return change.length % 3 === 0 && typeof change[1] === 'number';
+}
+
 /** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */
 export class EarlyCalls {
   readonly time: LogTime = new LogTime();
@@ -41,7 +51,7 @@ export class EarlyCalls {
     this.#known.clear();
   }
 
-  /** Returns undefined for an entry of a version that logged commands, or had another codec. */
+  /** Returns undefined for an entry of a version that logged commands, had no tables, or had another codec. */
   apply(data: Uint8Array): { readonly call: readonly unknown[]; readonly partial: AnyPartialChange[] } | undefined {
     const format = this.#encoding?.format;
     let entry;
@@ -51,6 +61,7 @@ export class EarlyCalls {
       return undefined;
     }
     if (entry === undefined || format === undefined) return undefined;
+    if (!entry.writes.every(({ change }) => isRowChange(change))) return undefined;
     const partial: AnyPartialChange[] = [];
     for (const { change, id } of entry.writes) {
       if (!this.#selection.selects(id)) continue;
