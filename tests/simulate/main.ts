@@ -6,7 +6,7 @@ import { MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js
 import { integerFlag } from './flags.js';
 import { levels } from './levels.js';
 
-const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|node-edits|rows|node-versions|membership-versions|operator]
+const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|operator]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
               [--log] [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
@@ -15,8 +15,8 @@ scratch and memory also select their storage. With --level recovery, they must s
 each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
 --log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().
 The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
-node-tables deploys the releases of a definition with tables. node-edits deploys and rolls back an edited command.
-rows runs replicate: 'rows' on members whose code differs, and switches to and from replicate: 'commands'.
+node-tables deploys the releases of a definition with tables that logs commands.
+rows logs rows on members whose code differs, and switches to and from replicate: 'commands'.
 operator follows the manual's membership procedures, with ordinary slips, on the real connection layer.`;
 
 function parse() {

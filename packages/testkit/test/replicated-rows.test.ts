@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { defineTables, table } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, table } from '@raft/core';
 import type { Database, ReadonlyDatabase } from '@raft/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { simulate, stateMachineSuite, testStateMachine } from '../src/index.js';
@@ -46,8 +46,8 @@ const fixed = {
   },
 };
 
-const first = defineTables({ ...shared, version: 1, commands: fixed });
-const second = defineTables({ ...shared, version: 2, previous: first, replicate: 'rows', commands: random });
+const first = defineTables({ ...shared, version: 1, replicate: 'commands', commands: fixed });
+const second = defineTables({ ...shared, version: 2, previous: first, commands: random });
 const third = defineTables({ ...shared, version: 3, previous: second, replicate: 'commands', commands: fixed });
 
 const commands = Array.from('abcdabefgh', (seat) => ['sell', seat] as const);
@@ -101,7 +101,7 @@ describe('testStateMachine', () => {
       defineTables({
         version: 3,
         previous: second,
-        replicate: 'rows',
+
         tables: { tickets: table<Ticket>().index('byLuck', (ticket) => [ticket.luck]) },
         commands: { draw: (db) => db.tickets.list({ index: 'byLuck', limit: 1 }).items[0]?.row.luck },
         queries: {},
@@ -116,7 +116,7 @@ testSuite(stateMachineSuite({ ...options, name: 'tickets after a return to comma
 
 test('the suite reports a query that depends on the clock', async () => {
   const queries = { all: () => Date.now() };
-  const create = defineTables({ version: 1, replicate: 'rows', tables, commands: random, queries });
+  const create = defineTables({ version: 1, tables, commands: random, queries });
   const { cases } = stateMachineSuite({ ...options, create });
   await expect(cases.find(({ name }) => name.includes('clock'))!.run()).rejects.toThrow('a query or an index');
 });
@@ -124,7 +124,7 @@ test('the suite reports a query that depends on the clock', async () => {
 test('simulate accepts random commands, and a seed reproduces their results', async () => {
   const create = defineTables({
     version: 1,
-    replicate: 'rows',
+
     tables: { draws: table<{ luck: number; at: number }>() },
     commands: { draw: (db) => db.draws.set('last', { luck: Math.random(), at: Date.now() }) },
     queries: { last: (db) => db.draws.get('last') },
@@ -135,4 +135,57 @@ test('simulate accepts random commands, and a seed reproduces their results', as
   expect(failure).toBeUndefined();
   expect(counts.writesAcknowledged).toBeGreaterThan(10);
   expect((await run()).hash).toBe(hash);
+});
+
+describe.for([
+  ['defineStateMachine', undefined],
+  ['defineStateMachine', 1],
+  ['defineObjects', undefined],
+  ['defineObjects', 1],
+] as const)('%s with version %s', ([api, version]) => {
+  const define = (api === 'defineObjects' ? defineObjects : defineStateMachine) as typeof defineStateMachine;
+  const create = define({
+    version,
+    initial: { draws: [] as number[] },
+    commands: {
+      draw(state, ...args: string[]) {
+        state.draws = [...state.draws.slice(-3), Math.random() + Date.now()];
+        if (args.includes('fail')) throw new Error('no luck');
+        return state.draws;
+      },
+    },
+    queries: { draws: (state, _key: string) => state.draws },
+  });
+  const calls = {
+    commands: Array.from({ length: 10 }, (_, at) => ['draw', 'a', at % 3 === 2 ? 'fail' : 'pass'] as const),
+    queries: [['draws', 'a'] as const],
+  };
+
+  test('testStateMachine keeps a random result, and nothing of a command that throws', async () => {
+    const machine = testStateMachine(create);
+    const draws = await machine.propose(['draw', 'a']);
+    await expect(machine.propose(['draw', 'a', 'fail'])).rejects.toThrow('no luck');
+    expect(await machine.read(['draws', 'a'])).toEqual(draws);
+    const next = define({
+      version: 2,
+      previous: create,
+      initial: {},
+      commands: {},
+      queries: { all: (state: object) => state },
+    } as never);
+    expect(await (await machine.upgrade(next)).read(['all', 'a'] as never)).toEqual({ draws });
+  });
+
+  testSuite(stateMachineSuite({ ...calls, name: 'draws', create, checkRejections: true }));
+
+  test('simulate runs a command only on the leader', async () => {
+    const { failure, operations } = await simulate({
+      seed: 1,
+      nodes: 3,
+      stateMachine: { ...calls, create },
+      onlyFaults: [],
+    });
+    expect(failure).toBeUndefined();
+    expect(operations).toBeGreaterThan(10);
+  });
 });

@@ -126,6 +126,7 @@ test.each([
   async ({ version, checkRejections, fails }) => {
     const create = defineStateMachine({
       version,
+      replicate: 'commands',
       initial: { balance: 5 },
       commands: {
         pay(state) {
@@ -148,15 +149,15 @@ test.each([
   },
 );
 
-test('prints a lost change and a command that is not deterministic, however late, without failing', async () => {
+test('prints a lost change of a logged command without failing', async () => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
   const machine = testStateMachine(
     defineTables({
       version: 1,
+      replicate: 'commands',
       tables: { rows: table<{ n: number }>() },
       commands: {
-        put: (db, n?: number) => db.rows.set('k', { n: n ?? Math.random() }).n,
         lose(db, row: { n: number }) {
           db.rows.set('k', row);
           row.n++;
@@ -165,41 +166,6 @@ test('prints a lost change and a command that is not deterministic, however late
       queries: {},
     }),
   );
-  for (let n = 0; n < 20; n++) await machine.propose(['put', n]);
-  expect(printed).not.toHaveBeenCalled();
-  await machine.propose(['put']);
   await machine.propose(['lose', { n: 0 }]);
-  expect(printed.mock.calls).toEqual([
-    [expect.stringMatching(/the command put .*\[command_not_deterministic]$/)],
-    [expect.stringMatching(/the command lose .*\[change_not_stored]$/)],
-  ]);
-});
-
-test('a migration that fails only in the second run of a command has no effect', async () => {
-  const tables = { rows: table<{ n: number }>() };
-  const previous = defineTables({
-    version: 1,
-    tables,
-    commands: { put: (db) => void db.rows.set('k', { n: 1 }) },
-    queries: {},
-  });
-  let runs = 0;
-  const fail = vi.fn<() => never>(() => {
-    throw new Error('broken');
-  });
-  const old = testStateMachine(previous);
-  await old.propose(['put']);
-  const machine = await old.upgrade(
-    defineTables({
-      version: 2,
-      previous,
-      tables,
-      migrate: { rows: (row) => (runs === 2 ? fail() : row) },
-      commands: { peek: (db) => (++runs === 1 ? 0 : db.rows.get('k')?.n) },
-      queries: {},
-    }),
-  );
-  expect(await machine.propose(['peek'])).toBe(0);
-  expect(fail).toHaveBeenCalledOnce();
-  expect(await machine.propose(['peek'])).toBe(1);
+  expect(printed.mock.calls).toEqual([[expect.stringMatching(/the command lose .*\[change_not_stored]$/)]]);
 });

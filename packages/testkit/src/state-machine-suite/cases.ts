@@ -186,7 +186,7 @@ export const cases: readonly StateMachineCase[] = [
     name: 'does not depend on the clock (Date, performance.now)',
     async run(fixture) {
       const problem = fixture.logsRows()
-        ? 'a query or an index depends on the clock; pass the time to the query, or store it in the row'
+        ? 'a query or an index depends on the clock; pass the time to the query, or store it with a command'
         : 'the results depend on the clock; pass the time in the command, or use this.now';
       const soon = await runWithGlobals(clock(1), fixture);
       const late = await runWithGlobals(clock(yearsMs), fixture);
@@ -197,7 +197,7 @@ export const cases: readonly StateMachineCase[] = [
     name: 'does not depend on Math.random',
     async run(fixture) {
       const problem = fixture.logsRows()
-        ? 'a query or an index depends on Math.random; draw random values in a command, and store them in the row'
+        ? 'a query or an index depends on Math.random; draw random values in a command, and store them'
         : 'the results depend on Math.random; pass random values in the command instead';
       const low = await runWithGlobals(biasedRandom('low'), fixture);
       const high = await runWithGlobals(biasedRandom('high'), fixture);

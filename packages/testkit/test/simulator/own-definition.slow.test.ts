@@ -93,9 +93,10 @@ test.for(Object.entries({ state, objects, tables }))(
   },
 );
 
-test('detects a versioned definition that reads Date instead of this.now', async () => {
+test('detects a logged command that reads Date instead of this.now', async () => {
   const create = defineObjects({
     version: 1,
+    replicate: 'commands',
     initial,
     commands: { book: (account, amount: number) => book(account, amount, Date.now()) },
     queries: { show: (account) => account },
@@ -108,7 +109,6 @@ describe('a query that throws', () => {
   const run = (fail: (db: unknown) => unknown, queries: readonly (readonly string[])[] = [['show', 'nobody']]) => {
     const create = defineTables({
       version: 1,
-      replicate: 'rows',
       tables: { accounts: table<Account>() },
       commands: { book: (db, name: string, balance: number) => void db.accounts.set(name, { balance }) },
       queries: { show: (db, name: string) => db.accounts.get(name) ?? fail(db) },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulateEdits, simulateRows, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
+import { simulateRows, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
 
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {
   const missing = new Set(['switchesInFaultPhase', 'rollbacks', 'rollbacksRefused', 'alarmsFired']);
@@ -27,16 +27,6 @@ test('tables match their model while members build indexes at different speeds',
   for (let seed = 23; seed <= 40 && missing.size > 0; seed++) {
     const { failure, counts } = await simulateTables({ seed, nodes: 3 });
     expect(failure, `pnpm simulate --level node-tables --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
-    for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
-  }
-  expect([...missing]).toEqual([]);
-});
-
-test('an edited command is reported, and stops only the members that started after the leader', async () => {
-  const missing = new Set(['differencesLogged', 'olderMembersKeptRunning', 'snapshotsDiscarded', 'rollbacksRecovered']);
-  for (let seed = 4; seed <= 30 && missing.size > 0; seed++) {
-    const { failure, counts } = await simulateEdits({ seed, nodes: 3 });
-    expect(failure, `pnpm simulate --level node-edits --nodes 3 --from ${seed} --seeds 1`).toBeUndefined();
     for (const [name, count] of Object.entries(counts)) if (count > 0) missing.delete(name);
   }
   expect([...missing]).toEqual([]);

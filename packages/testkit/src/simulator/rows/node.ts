@@ -39,7 +39,6 @@ const UNEXPECTED_EVENTS = new Set<unknown>([
   'command_not_deterministic',
   'index_failed',
   'migration_failed',
-  'results_differ',
 ]);
 
 const situations = [

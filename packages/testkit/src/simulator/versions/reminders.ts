@@ -3,7 +3,8 @@ import type { Applied, StateMachine } from '@raft/core';
 import { placedCodec } from '../node/clients/tagged.js';
 
 // The application that the simulators deploy. It keeps a journal and reminders under each key, in four versions. Each
-// line of a journal names the version and the time that wrote it, so running the wrong version changes the state.
+// line of a journal names the version and the time that wrote it, so running the wrong version changes the state. All of them
+// log commands, so that every member has to choose the version.
 
 export const NEWEST = 3;
 export const KEYS = ['a', 'b', 'c'] as const;
@@ -148,6 +149,7 @@ function define({ version, isHeld, fault }: Release, options: RuleOptions): () =
   const [r0, r1, r2, r3] = [rulesOf(0), rulesOf(1), rulesOf(2), rulesOf(3)];
   const hold = (own: number): { automatic?: false } => (isHeld && own === version ? { automatic: false } : {});
   const v0 = defineStateMachine({
+    replicate: 'commands',
     initial: byKey(emptyBox),
     commands: { add: (state, key: string, id: string) => r0.add(state[key as Key], 0, id) },
     queries: { show: (state, key: string) => ({ version: 0, ...state[key as Key] }) },
@@ -155,6 +157,7 @@ function define({ version, isHeld, fault }: Release, options: RuleOptions): () =
   const v1 = defineStateMachine({
     version: 1,
     previous: v0,
+    replicate: 'commands',
     ...hold(1),
     initial: { boxes: byKey(emptyBox) },
     migrate: (old) => ({ boxes: byKey((key) => r1.migrate(old[key])) }),
@@ -183,6 +186,7 @@ function define({ version, isHeld, fault }: Release, options: RuleOptions): () =
   const v2 = defineObjects({
     version: 2,
     previous: fault === 'withdraws' ? (v0 as never) : v1,
+    replicate: 'commands',
     ...hold(2),
     initial: emptyBox(),
     split: (old: { boxes: Record<Key, Box> } | Record<Key, Box>) =>
@@ -215,6 +219,7 @@ function define({ version, isHeld, fault }: Release, options: RuleOptions): () =
   const v3 = defineObjects({
     version: 3,
     previous: v2,
+    replicate: 'commands',
     ...hold(3),
     initial: { box: emptyBox() },
     migrate: (old) => ({ box: r3.migrate(old) }),

@@ -54,7 +54,7 @@ export interface Deployed {
 export interface VersionChecks {
   /** Returns the release that a new process runs. `id` is undefined for a node outside the cluster. */
   deploy(id: NodeId | undefined, process: Process): Deployed;
-  logged(id: NodeId, event: unknown, message: string, error: unknown): void;
+  logged(id: NodeId, event: unknown, message: string): void;
   /** Whether the node was right to exit, because its release is too old. */
   isRefusal?(id: NodeId, error: unknown): boolean;
 }
@@ -232,7 +232,7 @@ export class NodeMember implements NodeVictim {
       random: this.#rng.fork().random,
       logger: (level, message, fields) => {
         this.#note(() => `${level}: ${message}`);
-        this.#world.versions?.logged(this.id, fields?.['event'], message, fields?.['error']);
+        this.#world.versions?.logged(this.id, fields?.['event'], message);
         if (fields?.['event'] === 'peer_reverted')
           this.#world.violated(new Violation(`false alarm on ${this.id}: ${message}`));
         if (fields?.['event'] === 'state_lost' && this.stateDisk?.isLost !== true)
