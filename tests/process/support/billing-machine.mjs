@@ -61,12 +61,12 @@ export function billing({ defineTables, table }, version, isEdited = false) {
   const tables = { accounts: table(), charges: table() };
   const v1 = defineTables({
     version: 1,
-    stopIfResultsDiffer: true,
+    replicate: 'commands',
     ...shapeOf(tables, (db, account, id, extra) => record(db, account, id, { version: 1, fee: 1, ...extra })),
   });
   if (version === 1) return v1;
 
-  const v2 = (shape) => defineTables({ version: 2, previous: v1, replicate: 'rows', ...shape });
+  const v2 = (shape) => defineTables({ version: 2, previous: v1, ...shape });
   const charge = (fee) => (db, account, id, extra) =>
     record(db, account, id, { version: 2, fee, token: randomUUID(), ...extra });
   if (!isEdited) return v2(shapeOf(tables, charge(1)));

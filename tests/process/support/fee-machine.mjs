@@ -2,6 +2,7 @@
 import { defineObjects, defineStateMachine } from '@raft/core';
 
 export default (process.env.MACHINE === 'defineObjects' ? defineObjects : defineStateMachine)({
+  replicate: 'commands',
   initial: { count: 0, fees: 0 },
   commands: {
     add: (state) => ++state.count,

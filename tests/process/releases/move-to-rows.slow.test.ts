@@ -1,0 +1,60 @@
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { knowsCommit } from '../../../scripts/earlier.mjs';
+import { builtRelease, previousRelease as commit } from '../../support/releases.js';
+import { variants } from '../../support/tier.js';
+import { ids, LedgerCluster } from '../support/ledger-cluster.js';
+import type { AppRelease, Id } from '../support/ledger-cluster.js';
+
+function contentsOf(directory: string): Record<string, string> {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+  const paths = files.map(({ parentPath, name }) => join(parentPath, name));
+  return Object.fromEntries(paths.map((path) => [path, hash('sha256', readFileSync(path))]));
+}
+
+it.for(
+  variants([
+    { kind: 'state', firstVersion: 0, api: 'joinCluster' },
+    { kind: 'state', firstVersion: 1, api: 'startNode' },
+    { kind: 'objects', firstVersion: 0, api: 'startNode' },
+    { kind: 'objects', firstVersion: 1, api: 'joinCluster' },
+    { kind: 'tables', firstVersion: 1, api: 'joinCluster' },
+  ]),
+)(
+  `under load, a cluster of ${commit} upgrades and moves to rows: $kind at version $firstVersion with $api`,
+  async ({ kind, firstVersion, api }, { skip }) => {
+    skip(!knowsCommit(commit), `this clone does not contain commit ${commit}`);
+    const unchanged: AppRelease = { application: 'payments', kind, firstVersion, version: firstVersion };
+    const commands: AppRelease = { ...unchanged, replicate: 'commands' };
+    const rows: AppRelease = { ...commands, version: firstVersion + 1 };
+    const cluster = await LedgerCluster.start(api, { ...unchanged, checkout: await builtRelease(commit) });
+    await cluster.waitForWrites();
+
+    async function upgradeAfterRefusal(id: Id): Promise<void> {
+      await cluster.stop(id);
+      const before = contentsOf(join(cluster.directory, id));
+      await expect(cluster.start(id, unchanged)).rejects.toThrow("add replicate: 'commands'");
+      expect(contentsOf(join(cluster.directory, id))).toEqual(before);
+      await cluster.start(id, commands);
+      await cluster.waitForWrites();
+    }
+
+    // One member has only a log, and another one a snapshot.
+    await upgradeAfterRefusal('1');
+    await cluster.member('2').call('snapshot');
+    await upgradeAfterRefusal('2');
+    await cluster.replace('3', commands);
+
+    for (const id of ids) await cluster.replace(id, rows);
+    await cluster.waitForVersion(rows.version);
+    for (const id of ids) expect(await cluster.versionOn(id)).toMatchObject({ replicate: 'rows' });
+    await cluster.kill('1');
+    await cluster.start('1', rows);
+    await cluster.waitForWrites();
+
+    await cluster.verify();
+    expect(new Set(cluster.receipts.values())).toEqual(new Set([firstVersion, rows.version]));
+  },
+);
