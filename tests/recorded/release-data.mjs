@@ -36,6 +36,7 @@ export async function contentsOf(kv) {
  */
 export function notebook({ defineStateMachine, structuredCodec }) {
   const create = defineStateMachine({
+    replicate: 'commands',
     codec: structuredCodec(),
     initial: { total: 0n, notes: /** @type {Map<string, Date>} */ (new Map()) },
     commands: {

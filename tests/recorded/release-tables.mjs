@@ -50,7 +50,7 @@ export function shops({ defineTables, table }) {
     },
   };
 
-  const shop = defineTables({ version: 1, tables, commands, queries, alarms: { orders } });
+  const shop = defineTables({ version: 1, replicate: 'commands', tables, commands, queries, alarms: { orders } });
   /** Makes the pending alarms due. */
   const nextShop = defineTables({
     version: 2,

@@ -155,24 +155,6 @@ test('shows the newest check that any server knows, and the servers that checks 
   expect(statusJson(responses)).toMatchObject({ lastCheck: { index: 8, differing: ['2'] } });
 });
 
-test('names the commands whose results differ, next to the server that ran them', () => {
-  const few = { index: 7, commands: ['hold', 'pay\nlater'] };
-  const many = { index: 9, commands: ['a', 'b', 'c', 'd', 'e', 'f'] };
-  const responses = [
-    { address: 'a:1', status },
-    { address: 'a:2', status: { ...status, id: '2', resultsDiffer: few } },
-    { address: 'a:3', status: { ...status, id: '3', resultsDiffer: many } },
-  ];
-  expect(statusTable(responses).split('\n').slice(1)).toEqual([
-    expect.stringMatching(/1\.0\.0$/),
-    expect.stringMatching(/1\.0\.0 +RESULTS DIFFER from index 7: hold, pay later$/),
-    expect.stringMatching(/1\.0\.0 +RESULTS DIFFER from index 9: a, b, c, d, e, …$/),
-    '',
-    expect.stringMatching(/or on the leader.*docs\/library\/edited-commands\.md/),
-  ]);
-  expect(statusJson(responses)).toMatchObject({ nodes: [{}, { resultsDiffer: few }, { resultsDiffer: many }] });
-});
-
 describe('the version of the state machine', () => {
   type Report = Partial<StateMachineVersion> | 'unversioned' | 'unreachable';
   const three = { ...membership, voters: ['1', '2', '3'], addresses: { 1: 'a:1', 2: 'a:2', 3: 'a:3' } };

@@ -230,22 +230,6 @@ it('warns once that a repair discards writes, in both languages', () => {
   expect(advice(zh)).toEqual([expect.stringMatching(/丢弃.*已确认的写入/)]);
 });
 
-it('names the members and commands whose results differ, before it advises a repair', () => {
-  const problems = findProblems(
-    report({
-      2: { resultsDiffer: { index: 7000, commands: ['hold'] }, lastCheck: { index: 8000, differing: ['1'] } },
-      3: { resultsDiffer: { index: 7001, commands: ['a', 'b', 'c', 'd', 'e', 'f'] } },
-    }),
-  );
-  expect(problems.slice(0, 3).map((each) => say([each]))).toEqual([
-    'Node 2 has different results than the leader recorded, starting at index 7,000. Commands: hold.',
-    'Node 3 has different results than the leader recorded, starting at index 7,001. Commands: a, b, c, d, e, ….',
-    expect.stringMatching(/on the leader.*docs\/library\/edited-commands\.md/),
-  ]);
-  expect(problems[0]!(zh)).toMatch(/节点 2 .*7,000.*hold/);
-  expect(problems[2]!(zh)).toContain('docs/library/edited-commands.md');
-});
-
 it("charts the serving node's heap, and warns while it is almost full", () => {
   const heap = { liveBytes: 300, limitBytes: 400, isHigh: true };
   expect(addSample([], { ...report(), heap }, 0)).toMatchObject([{ heap }]);

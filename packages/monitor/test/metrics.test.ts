@@ -129,17 +129,6 @@ test('reports the last check in the metrics, /status and /events', async () => {
   expect([describe(status, ''), pick(status)]).toMatchObject([found, found]);
 });
 
-test('reports results that differ in the metrics, /status and /events', async () => {
-  expect(text).toContain('\nraft_results_differ 0\n');
-  expect(describe(node.status(), '')).not.toHaveProperty('resultsDiffer');
-  const status = { ...node.status(), resultsDiffer: { index: 7, commands: ['hold', 'x'.repeat(201)] } };
-  const spy = vi.spyOn(node, 'status').mockReturnValue(status);
-  onTestFinished(() => spy.mockRestore());
-  expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_results_differ 1\n');
-  const found = { resultsDiffer: { index: 7, commands: ['hold', `${'x'.repeat(199)}…`] } };
-  expect([describe(status, ''), pick(status)]).toMatchObject([found, found]);
-});
-
 test('reports a peer that does not respond or has lost its vote, although its lag is 0', async () => {
   const { lastIndex } = node.status();
   const marks = { responsive: false, awaitsReadmission: true };

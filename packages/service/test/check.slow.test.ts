@@ -68,21 +68,6 @@ it('reports why automatic checks skip a server', async () => {
   expect((await client.status('1')).autoCheckError).toBe('too large');
 });
 
-it('reports the commands whose results differ, up to 100 names of 200 characters', async () => {
-  const { reach, nodes } = await startCluster(bank);
-  const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
-  expect(await client.status('1')).not.toHaveProperty('resultsDiffer');
-  const status = nodes[0]!.status();
-  const spy = vi.spyOn(nodes[0]!, 'status');
-  const reported = async (commands: string[]) => {
-    spy.mockReturnValue({ ...status, resultsDiffer: { index: 2 ** 40, commands } });
-    return (await client.status('1')).resultsDiffer;
-  };
-  expect(await reported(['hold', '付款'])).toStrictEqual({ index: 2 ** 40, commands: ['hold', '付款'] });
-  const { commands } = (await reported(Array<string>(101).fill('x'.repeat(201))))!;
-  expect(commands).toEqual(Array(100).fill(`${'x'.repeat(199)}…`));
-});
-
 it("reports the version of a server's state machine only if it has one", async () => {
   const { reach, nodes } = await startCluster(bank);
   const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));

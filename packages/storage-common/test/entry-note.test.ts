@@ -37,6 +37,7 @@ it('describes a row entry on one bounded line, without its data', () => {
     );
   }
   expect(note('pay', 0, 0)).toBe('command pay: changed no rows');
+  expect(note('pay', 0, 0, '', [0, '{"secret":1}'])).toBe('command pay: changed the state');
   expect(note('pay', 0, { error: '' })).toBe('command pay: rejected');
   expect(note('pay', 0, { error: 'secret', code: 404 })).toBe('command pay: rejected with code 404');
   expect(note()).toMatch(/^command skipped/);

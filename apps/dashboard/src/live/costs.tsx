@@ -4,12 +4,11 @@ import type { LiveWords } from './words.en.js';
 
 interface CostsProps {
   readonly calls: readonly CallReport[];
-  readonly logsRows: boolean;
   readonly words: LiveWords;
 }
 
 /** Lists the commands and queries on which the serving node has spent the most time. */
-export function Costs({ calls, logsRows, words }: CostsProps): JSX.Element {
+export function Costs({ calls, words }: CostsProps): JSX.Element {
   return (
     <section class="costs">
       <h2>{words.costliest}</h2>
@@ -35,7 +34,7 @@ export function Costs({ calls, logsRows, words }: CostsProps): JSX.Element {
         </tbody>
       </table>
       <p class="hint">
-        {words.costScope} {logsRows && words.rowsCost}
+        {words.costScope} {calls.some(({ name }) => name === '$rows') && words.rowsCost}
       </p>
     </section>
   );

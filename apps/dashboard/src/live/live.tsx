@@ -78,9 +78,7 @@ export function Live(): JSX.Element {
       <main>
         {health !== undefined && <Health {...health} words={words} />}
         {report?.app && <Application app={report.app} showsRows={report.showsRows === true} words={words} />}
-        {report?.costliest && (
-          <Costs calls={report.costliest} logsRows={report.app?.replicate === 'rows'} words={words} />
-        )}
+        {report?.costliest && <Costs calls={report.costliest} words={words} />}
         {hasWork && store}
         <div class="raft">
           {(hasWork || (report?.app ?? report?.costliest) !== undefined) && <h2>{words.raft}</h2>}

@@ -9,7 +9,6 @@ tests:
       - { series: 'raft_term{job="raft", instance="a"}', values: '3x100' }
       - { series: 'raft_healthy{job="raft", instance="a"}', values: '1x100' }
       - { series: 'raft_disk_full{job="raft", instance="a"}', values: '0x100' }
-      - { series: 'raft_results_differ{job="raft", instance="a"}', values: '0x100' }
       - { series: 'raft_peer_lag_entries{job="raft", instance="a", peer="2"}', values: '5x100' }
       - { series: 'raft_leader_changes_total{job="raft", instance="a"}', values: '1x100' }
       - { series: 'raft_snapshot_failures_total{job="raft", instance="a"}', values: '0x100' }
@@ -370,21 +369,6 @@ tests:
           - { labels: '{alertname="RaftReplicasDiffer", job="raft"}', value: 1 }
       - { expr: *firing, eval_time: 8m, exp_samples: *differ }
       - { expr: *firing, eval_time: 11m, exp_samples: [] }
-  - name: one member's results differ from the leader's for five minutes
-    interval: 15s
-    input_series:
-      - { series: 'up{job="raft", instance="a"}', values: '1x40' }
-      - { series: 'raft_term{job="raft", instance="a"}', values: '3x40' }
-      - { series: 'raft_leader{job="raft", instance="a"}', values: '1x40' }
-      - { series: 'raft_results_differ{job="raft", instance="a"}', values: '0x40' }
-      - { series: 'raft_results_differ{job="raft", instance="b"}', values: '0x11 1x19 0x8' }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 2m, exp_samples: [] }
-      - expr: *firing
-        eval_time: 3m
-        exp_samples:
-          - { labels: '{alertname="RaftResultsDiffer", job="raft", instance="b"}', value: 1 }
-      - { expr: *firing, eval_time: 8m, exp_samples: [] }
   - name: the leader commits nothing for five minutes
     interval: 15s
     input_series:

@@ -104,12 +104,6 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The members of {{ $labels.job }} have different states. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/checking-replicas.md.'
-      # A restart can resolve this alert without undoing the difference, so it fires on the first scrape.
-      - alert: RaftResultsDiffer
-        expr: raft_results_differ == 1
-        labels: { severity: critical }
-        annotations:
-          summary: 'Commands had different results on {{ $labels.instance }} than the leader recorded. A command is not deterministic, or was edited without a new version, on that member or on the leader. raft-client status names the commands. See docs/library/edited-commands.md before you restart or repair.'
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_failures_total[15m]) > 0
         labels: { severity: warning }

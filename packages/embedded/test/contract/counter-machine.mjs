@@ -1,6 +1,7 @@
 import { defineStateMachine, defineTables, table } from '@raft/core';
 
 const counter = defineStateMachine({
+  replicate: 'commands',
   initial: { count: 0 },
   commands: { add: (state) => ++state.count, addPadded: (state, length) => String(++state.count).padEnd(length) },
   queries: { count: (state) => state.count },
@@ -10,7 +11,6 @@ const add = ({ counters }) => ++(counters.get('one') ?? counters.set('one', { co
 
 const rows = defineTables({
   version: 1,
-  replicate: 'rows',
   tables: { counters: table() },
   commands: { add, addPadded: (db, length) => String(add(db)).padEnd(length) },
   queries: { count: (db) => db.counters.get('one')?.count ?? 0 },

@@ -5,7 +5,7 @@ const block = (_db, ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffe
 
 export default defineTables({
   version: 1,
-  ...(import.meta.url.endsWith('?rows') && { replicate: 'rows' }),
+  replicate: import.meta.url.endsWith('?rows') ? 'rows' : 'commands',
   tables: { rows: table() },
   commands: { reprice: block },
   queries: { report: block },

@@ -58,11 +58,12 @@ const alarms = {
   },
 };
 
-export const shop = defineTables({ version: 1, tables, commands, queries, alarms });
+export const shop = defineTables({ version: 1, replicate: 'commands', tables, commands, queries, alarms });
 
 export const indexedShop = defineTables({
   version: 2,
   previous: shop,
+  replicate: 'commands',
   tables: { ...tables, orders: tables.orders.index('byPrice', (order) => [order.price]) },
   commands,
   queries: {
@@ -72,21 +73,10 @@ export const indexedShop = defineTables({
   alarms,
 });
 
-/** Releases with different bonuses have the same version. @param {number} bonus */
-export const shopWithBonus = (bonus) =>
-  defineTables({
-    version: 1,
-    stopIfResultsDiffer: true,
-    tables,
-    commands: { ...commands, reward: (db, /** @type {string} */ user) => deposit(db, user, bonus) },
-    queries,
-    alarms,
-  });
-
 /** @type {(db: Db, user: string) => string} */
 const setVoucher = (db, user) => Object.assign(db.wallets.get(user) ?? {}, { voucher: randomUUID() }).voucher;
 
-/** The command is not deterministic, which only `replicate: 'rows'` allows. @param {number} bonus */
+/** The command is not deterministic, which `replicate: 'commands'` would not allow. @param {number} bonus */
 const rewarding = (bonus) => ({
   ...commands,
   /** @type {(db: Db, user: string) => { balance: number, voucher: string }} */
@@ -95,7 +85,6 @@ const rewarding = (bonus) => ({
 
 export const rowsShop = defineTables({
   version: 1,
-  replicate: 'rows',
   tables,
   commands: rewarding(1),
   queries,
@@ -105,7 +94,6 @@ export const rowsShop = defineTables({
 /** Edits a command, and adds an index and a table, without a version. */
 export const editedRowsShop = defineTables({
   version: 1,
-  replicate: 'rows',
   tables: { ...tables, orders: tables.orders.index('byPrice', (order) => [order.price]), notes: table() },
   commands: { ...rewarding(10), note: (db, /** @type {string} */ key) => void db.notes.set(key, {}) },
   queries: {
@@ -119,7 +107,6 @@ export const editedRowsShop = defineTables({
 export const movedShop = defineTables({
   version: 2,
   previous: shop,
-  replicate: 'rows',
   tables,
   commands: rewarding(1),
   queries,

@@ -19,7 +19,7 @@ import { freeBasePort } from '../../../../tests/support/ports.js';
 import { seed } from '../../../../tests/support/seed.js';
 import { isExhaustive, isLong } from '../../../../tests/support/tier.js';
 import { forever } from './support.js';
-import { definitions } from './versions-machines.mjs';
+import { counters, definitions } from './versions-machines.mjs';
 
 type Release = keyof typeof definitions | 'store';
 type App = Pick<Client<unknown, unknown, unknown, unknown>, 'propose' | 'read' | 'subscribe'>;
@@ -92,7 +92,10 @@ const bug = expect.stringContaining('the migration has a bug');
 function stateMachineOf(release: Release, { options, form }: Mode): JoinOptions['stateMachine'] {
   if (release === 'store') return undefined;
   if (options?.thread === true) return new URL(`versions-machines.mjs?${release}`, import.meta.url);
-  const create = definitions[release] as unknown as () => Machine;
+  // The wrapper replaces `apply`, so the counters have to log commands.
+  const create = { ...definitions, ...(form === 'wrapper' && counters('commands')) }[
+    release
+  ] as unknown as () => Machine;
   if (form === undefined) return create;
   return form === 'instance' ? create() : new Wrapper(create());
 }
@@ -250,7 +253,13 @@ describe.concurrent('a versioned stateMachine', () => {
       await expectTime(app);
       await expectCodes(app);
     }
-    expect((await statusOf(0)).stateMachineVersion).toEqual({ active: 2, latest: 2, waitingFor: [], isHeld: false });
+    expect((await statusOf(0)).stateMachineVersion).toEqual({
+      active: 2,
+      latest: 2,
+      waitingFor: [],
+      isHeld: false,
+      replicate: mode.form === 'wrapper' ? undefined : 'rows',
+    });
 
     const local: unknown[] = [];
     running[0]!.app.subscribe(['count', 'a'], (count) => local.push(count));
@@ -317,45 +326,6 @@ describe.concurrent('a versioned stateMachine', () => {
     await using copy = await prepare(mode, 1);
     const restored = await copy.start(0, 'indexedShop', { restoreFrom });
     expect(await restored.app.read(['cheapest'], patient)).toEqual(byPrice);
-  });
-
-  it.for(modes('thread'))('stops an edited release at its first member, and rolls back (%s)', async ([, mode]) => {
-    // A member that takes part in an election would only log the difference.
-    const electionTimeoutMs = { min: 3000, max: 4000 };
-    await using cluster = await prepare({ ...mode, options: { ...mode.options, electionTimeoutMs } }, 3);
-    const members = await cluster.form('unedited');
-    await members[0]!.app.propose(['deposit', 'ada', 1], patient);
-    const statuses = await Promise.all(members.map((_, at) => cluster.statusOf(at)));
-    const at = statuses.findIndex(({ role }) => role !== 'leader');
-    const edited = await cluster.deploy(at, 'edited');
-    await edited.app.read(['wallet', 'ada'], patient);
-    expect(await members[(at + 1) % 3]!.app.propose(['reward', 'ada'], patient)).toBe(2);
-    await vi.waitFor(() => expect(edited.fatal[0]?.message).toMatch(/reward wrote other rows/));
-
-    await cluster.deploy(at, 'unedited');
-    for (const { app, fatal } of cluster.running)
-      expect([await app.read(['wallet', 'ada'], patient), fatal]).toMatchObject([{ balance: 2 }, []]);
-    await vi.waitFor(async () => expect(await cluster.remote.check()).toMatchObject({ ok: true }));
-  });
-
-  it.for(modes('shared, thread'))('reports a command whose results differ (%s)', async ([, mode]) => {
-    await using cluster = await prepare(mode, 3);
-    const members = await cluster.form('shop');
-    const { app } = members[0]!;
-    await app.propose(['deposit', 'ada', 1], patient);
-    await app.propose(['buy', 'a', 'ada', 1], patient);
-    await app.propose(['diverge', 'a', `${cluster.directoryOf(0)}.diverged`], patient);
-
-    // One member deletes the order. If that is the leader, both followers differ.
-    const resultsDiffer = { index: expect.any(Number), commands: ['diverge'] };
-    const { id, at } = await vi.waitFor(async () => {
-      const statuses = await Promise.all(members.map((_, at) => cluster.statusOf(at)));
-      expect(statuses).toContainEqual(expect.objectContaining({ resultsDiffer }));
-      const at = statuses.findIndex((status) => status.resultsDiffer !== undefined);
-      return { id: statuses[at]!.id, at };
-    });
-    expect(await members[at]!.kv.status(id, patient)).toMatchObject({ resultsDiffer });
-    expect(await statusPageOf(members[at]!)).toMatchObject({ resultsDiffer });
   });
 
   it.for(modes('wrapper'))('can be added to a running key-value cluster (%s)', async ([, mode]) => {
@@ -483,7 +453,7 @@ describe.concurrent('a versioned stateMachine', () => {
   });
 });
 
-describe.concurrent("a stateMachine with replicate: 'rows'", () => {
+describe.concurrent('tables that log rows', () => {
   // This wrapper replaces `apply`.
   const isAllowed = ({ form }: Mode): boolean => form !== 'wrapper';
 

@@ -246,7 +246,12 @@ describe("a client's command", () => {
 });
 
 it("logs a client's command with the codec that the application has put in place of the original", async () => {
-  const echo = defineStateMachine({ initial: {}, commands: { echo: (_, value: unknown) => value }, queries: {} });
+  const echo = defineStateMachine({
+    replicate: 'commands',
+    initial: {},
+    commands: { echo: (_, value: unknown) => value },
+    queries: {},
+  });
   const machine = echo();
   const machines = [machine, echo()];
   const { burst, done } = await start(() => machines.shift()!, { warmUp: ['echo', 0] });
