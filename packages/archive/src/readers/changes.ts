@@ -39,7 +39,7 @@ export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Row
   readonly cause: 'initial' | 'call' | 'migration' | 'gap' | 'checkpoint';
   /** True if the next event continues this `initial`, `migration` or `gap`. Until the last one, the rows mix two states. */
   readonly more?: true;
-  /** `[name, ...arguments]`, or `[name]` if the call has more than 256 bytes. */
+  /** `[name]`, or `[name, ...arguments]` for an alarm or a command in `logArguments`, if the call has at most 256 bytes. */
   readonly call?: readonly unknown[];
   /** The version of the rows. Absent for a call between a switch and its `migration`, and for a call with `partial`. */
   readonly version?: number;

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
 import type { CommandContext } from '../../src/index.js';
-import { startTickets, v2, v2With, v3, v3With } from './support/tickets.js';
+import { startTickets, v2With, v3With } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
 let t: Tickets;
@@ -257,15 +257,11 @@ test('an alarm whose next deadline passes before each run has ended is not repor
   expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([1101, []]);
 });
 
-test.each([
-  ['omits it', v3, 1],
-  ['follows one that omits it', v3With({ version: 4, previous: v3 }), 1],
-  ['sets it to undefined', v3With({ alarm: undefined }), 0],
-  ['has it', v2, 0],
-])('the loss of an alarm is logged at the start: the version %s', async (_, release, count) => {
-  t = await startTickets(release, ['1']);
-  const line = { level: 'warn', message: expect.stringContaining('version 3 of the state machine omits the alarm') };
-  expect(t.logged('alarm_missing')).toMatchObject(count === 0 ? [] : [line]);
+test('a version must repeat the alarm, or end it', async () => {
+  const omitting = v3With({}, {});
+  for (const release of [omitting, v3With({ version: 4, previous: omitting }, {})])
+    expect(release).toThrow('version 3 omits alarm, which would end the deadlines of previous');
+  t = await startTickets(v3With({ version: 4, previous: omitting, alarm: undefined }), ['1']);
 });
 
 test.each([defineObjects, defineStateMachine])(

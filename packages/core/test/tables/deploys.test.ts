@@ -100,15 +100,14 @@ test('a row that fails only after the switch stops the node, even if the command
   expect(await read((db) => db.b.get('x').n)).toBe(2);
 });
 
-test.each([
-  [{}, 1],
-  [{ alarms: { b: undefined } }, 1],
-  [{ alarms: { a: undefined } }, 0],
-  [{ alarms: undefined }, 0],
-])('a version with %o logs %i missing alarms', async (fields, count) => {
-  const previous = next({ previous: scripted({ tables: { a }, alarms: { a: { at() {}, run() {} } } }) });
-  await start(next({ version: 3, previous, ...fields }));
-  expect(t.logged('alarm_missing')).toHaveLength(count);
+test('a version must repeat the alarm of each table, or end it', () => {
+  const first = scripted({ tables: { a }, alarms: { a: { at() {}, run() {} } } });
+  const previous = next({ previous: first });
+  const third = (fields: object) => next({ version: 3, previous, ...fields });
+  for (const release of [previous, third({}), third({ alarms: { b: undefined } })])
+    expect(release).toThrow('version 2 omits alarms.a, which would end the deadlines of previous');
+  for (const alarms of [undefined, { a: undefined }, { a: { at() {}, run() {} } }])
+    expect(third({ alarms })).not.toThrow();
 });
 
 describe('split', () => {

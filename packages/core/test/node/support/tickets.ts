@@ -66,7 +66,7 @@ export const v2With = (own: object = {}) =>
   });
 export const v2 = v2With();
 
-export const v3With = (own: object = {}) =>
+export const v3With = (own: object = {}, alarm: object = { alarm: undefined }) =>
   defineObjects({
     version: 3,
     previous: v2,
@@ -74,6 +74,7 @@ export const v3With = (own: object = {}) =>
     migrate: (old) => ({ seats: old.sold }),
     commands: { sell: (show, seat: string) => show.seats.push(`${seat}@3`) },
     queries: { sold: (show) => show.seats },
+    ...alarm,
     ...own,
   });
 export const v3 = v3With();

@@ -1,0 +1,59 @@
+import { describe, expect, test } from 'vitest';
+import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '../../../src/index.js';
+import { startRows } from './support.js';
+
+const SECRET = 'correct-horse';
+const custom = {
+  encode: (value: unknown) => new TextEncoder().encode(JSON.stringify(value)),
+  decode: (bytes: Uint8Array) => JSON.parse(new TextDecoder().decode(bytes)),
+};
+const commands = {
+  login: () => true,
+  fail() {
+    throw new Error('wrong password');
+  },
+  order() {},
+};
+
+describe.each([
+  ['defineTables', defineTables, { version: 1, tables: { a: table() } }],
+  ['defineObjects', defineObjects, { initial: {} }],
+  ['defineStateMachine', defineStateMachine, { initial: {} }],
+])('%s', (_, api, fields) => {
+  const define = (own: object) =>
+    (api as (definition: object) => () => object)({ ...fields, commands, queries: {}, ...own });
+
+  test.each([
+    ['JSON', undefined],
+    ['structuredCodec', structuredCodec()],
+    ['a custom codec', custom],
+  ])('logs only the arguments of the listed commands, with %s', async (_codec, codec) => {
+    const t = await startRows(define({ codec, logArguments: ['order'] }));
+    const node = t.node(t.followers()[0]);
+    expect(await t.run(node.propose(['login', 'ada', SECRET]))).toBe(true);
+    await expect(t.run(node.propose(['fail', 'ada', SECRET]))).rejects.toThrow('wrong password');
+    await t.run(node.propose(['order', 'ada', 2]));
+    await t.run(node.propose(['order', 'ada', 'x'.repeat(256)]));
+    expect(t.entries().map(([, call]) => call)).toEqual(['login', 'fail', ['order', 'ada', 2], 'order']);
+    expect(JSON.stringify(t.entries())).not.toContain(SECRET);
+  });
+
+  test('refuses logArguments unless it lists commands', () => {
+    expect(() => define({ logArguments: true })).toThrow(/logArguments.*an array of command names/);
+    for (const name of ['ordr', 'toString', ['order']])
+      expect(() => define({ logArguments: [name] })).toThrow(`there is no command ${String(name)}`);
+  });
+});
+
+test('the compiler checks the names in logArguments', () => {
+  const [value, tables] = [{ initial: {} }, { version: 1, tables: {} }];
+  defineStateMachine({ ...value, commands, queries: {}, logArguments: ['order'] });
+  defineObjects({ ...value, commands, queries: {}, logArguments: ['order'] });
+  defineTables({ ...tables, commands, queries: {}, logArguments: ['order'] });
+  // @ts-expect-error -- there is no such command
+  expect(() => defineStateMachine({ ...value, commands, queries: {}, logArguments: ['ordr'] })).toThrow('ordr');
+  // @ts-expect-error -- there is no such command
+  expect(() => defineObjects({ ...value, commands, queries: {}, logArguments: ['ordr'] })).toThrow('ordr');
+  // @ts-expect-error -- there is no such command
+  expect(() => defineTables({ ...tables, commands, queries: {}, logArguments: ['ordr'] })).toThrow('ordr');
+});
