@@ -194,10 +194,14 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
   });
 });
 
-// The gate does not run Bun, so this test imitates the stacks of Bun 1.3.
+/** With the two frames that the test adds, these reach the limit. */
+const fullStack = () => Array<string>(Error.stackTraceLimit - 2).fill('parse (unknown)');
+
+// The gate does not run Bun, so this test imitates the stacks of Bun 1.5.
 test.each<[string, ErrorConstructor, string, string[], boolean]>([
   ['a stack overflow', RangeError, 'Maximum call stack size exceeded.', [], true],
   ['JSON.parse', SyntaxError, 'JSON Parse error', ['<parse> (:0)', 'parse (unknown)'], true],
+  ['JSON.parse with a full stack', SyntaxError, 'JSON Parse error', ['<parse> (:0)', ...fullStack()], true],
   ['toISOString', RangeError, 'Invalid Date', ['toISOString (unknown)'], true],
   ['a built-in function in JavaScript', RangeError, 'Array index out of range', ['with (native:1:11)'], true],
   ['a bug below sort', TypeError, 'undefined is not an object', ['sort (unknown)'], true],
