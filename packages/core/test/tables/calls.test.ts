@@ -137,7 +137,7 @@ test('a cascading delete does not reach the limit of rechecks', async () => {
 });
 
 test('a change to the argument of set is reported, unless that is a row or is set again', async () => {
-  await start();
+  await start({ replicate: 'commands' });
   const template = { n: 0, note: undefined };
   await write((db) => [
     db.b.set('old', db.a.get('x')),
@@ -167,7 +167,7 @@ describe('a change to a row that another function has replaced', () => {
     ['is followed by a delete', false, (db, row) => [touch(db), row.n++, db.a.delete('x')]],
     ['made the row invalid', false, (db, row) => [(row.n = new Date(0)), db.a.set('x', { n: 7 })]],
   ])('and which %s is reported: %s', async (_, isLost, change) => {
-    await start();
+    await start({ replicate: 'commands' });
     await write((db) => void change(db, db.a.get('x')));
     const reported = t.logged('change_not_stored').map(({ message }) => message.includes('a["x"]'));
     expect(reported).toEqual(isLost ? [true] : []);
@@ -185,8 +185,11 @@ test('the search for a change after set cannot reject a command', async () => {
 });
 
 test('a stored row that an index rejects is reported and omitted, and can be repaired', async () => {
-  await start();
-  await t.restart('1', scripted({ tables: { a: table<Row>().index('m', (row: Row) => [row.m]) } }));
+  await start({ replicate: 'commands' });
+  await t.restart(
+    '1',
+    scripted({ replicate: 'commands', tables: { a: table<Row>().index('m', (row: Row) => [row.m]) } }),
+  );
   const list = (db: Db) => keysOf(db.a.list({ index: 'm', limit: 9 }));
   expect(await write(list)).toEqual([]);
   await write((db) => (db.a.get('x').m = 1));

@@ -134,7 +134,14 @@ describe('split', () => {
         t.clock.stall(3),
         { a: { n: old.sold.length }, b: key === '49' ? {} : undefined }
       );
-      const third = next({ version: 3, previous: v2, split, automatic: false, ...(!isChained && held) });
+      const third = next({
+        version: 3,
+        previous: v2,
+        alarms: undefined,
+        split,
+        automatic: false,
+        ...(!isChained && held),
+      });
       const release = isChained
         ? next({ ...held, version: 4, previous: third, migrate: { b: (row: Row) => row } })
         : third;
@@ -154,7 +161,17 @@ describe('split', () => {
     await t.propose('1', 'sell', 'x', 'old');
     const commands = { $delete: (db: Db, key: string) => db.b.delete(key), added() {} };
     const queries = { sold: (db: Db, key: string) => db.b.get(key)?.sold ?? [] };
-    await t.deploy(next({ version: 3, previous: v2, automatic: false, split: (b: Row) => ({ b }), commands, queries }));
+    await t.deploy(
+      next({
+        version: 3,
+        previous: v2,
+        alarms: undefined,
+        automatic: false,
+        split: (b: Row) => ({ b }),
+        commands,
+        queries,
+      }),
+    );
     const seen: unknown[] = [];
     t.node('1').subscribe(['sold', 'x'], (sold) => seen.push(sold));
     await t.clock.advance(100);

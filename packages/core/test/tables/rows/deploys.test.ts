@@ -18,11 +18,14 @@ test("a member uses its own indexes, and only the leader's can reject a row", as
   const b = table<Row>().index('byName', ({ name }) => [name.toLowerCase()]);
   await t.restart(id, rows({ tables: { a: table(), b } }));
   await t.propose(old, (db) => [{ name: 'Z' }, {}, { name: 'a' }].forEach((row, n) => db.b.set(`k${n}`, row)));
-  expect(await t.read(id, (db) => keysOf(db.b.list({ index: 'byName', limit: 9 })))).toEqual(['k2', 'k0']);
+  const byName = (db: Db) => keysOf(db.b.list({ index: 'byName', limit: 9 }));
+  await expect(t.read(id, byName)).rejects.toThrow('the index cannot hold b["k1"]');
   expect(await t.readAll((db) => db.b.get('k1'))).toEqual([{}, {}, {}]);
   expect(t.logged('index_failed').map((line) => line.id)).toEqual([id]);
   await t.lead(id);
   await expect(t.propose(old, (db) => db.b.set('k3', {}))).rejects.toThrow('cannot add b["k3"] to the index byName');
+  await t.propose(old, (db) => db.b.delete('k1'));
+  expect(await t.read(id, byName)).toEqual(['k2', 'k0']);
 });
 
 describe('a table that a release lacks', () => {
