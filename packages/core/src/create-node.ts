@@ -4,6 +4,7 @@ import { InvalidArgumentError } from './errors.js';
 import type { StateMachine } from './state-machine.js';
 import type { NodeFor } from './node/api.js';
 import type { FunctionsNode } from './functions-node.js';
+import { createUnhidden } from './node/machine/hidden-definitions.js';
 import { Node } from './node/node.js';
 import { optionNames } from './node/options/option-names.js';
 import type { RaftNodeOptions } from './node/options/options.js';
@@ -84,5 +85,5 @@ function instanceOf(factory: () => unknown): unknown {
     throw new InvalidArgumentError(
       'invalid stateMachine: got a class; pass an instance, or a function that creates one',
     );
-  return factory();
+  return createUnhidden(factory);
 }

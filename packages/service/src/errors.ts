@@ -1,4 +1,4 @@
-import { RaftError } from '@raft/core';
+import { InvalidArgumentError, RaftError } from '@raft/core';
 
 /**
  * A log index in the request, such as a revision or membership index, belongs to another history: the cluster was
@@ -16,6 +16,20 @@ export class HistoryChangedError extends RaftError {
     this.historyId = historyId;
   }
 }
+
+/**
+ * Carries the value that a query threw to the client, which reports only that value, as a node does. It has this code because
+ * clients of the previous release would take any other for a fault of the cluster.
+ */
+export class QueryThrewError extends InvalidArgumentError {
+  constructor(message: string, thrown: unknown) {
+    super(message);
+    this.cause = thrown;
+  }
+}
+
+/** Returns what the caller of a read gets. */
+export const readFailureOf = (error: unknown): unknown => (error instanceof QueryThrewError ? error.cause : error);
 
 /** The error for a command that was applied, but whose result cannot be encoded or decoded. */
 export function resultLost(cause: RaftError): RaftError {

@@ -2,8 +2,10 @@ import { ChannelError, type Connector, defineStateMachine, type RaftError } from
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { QueryThrewError } from '../src/errors.js';
 import { connect } from '../src/index.js';
 import { decodeBatchResponse, encodeBatch } from '../src/wire/batch.js';
+import { errorFrom, errorToProto } from '../src/wire/errors.js';
 import { closedAfterTest, startCluster } from './support.js';
 
 skipStalls();
@@ -21,32 +23,84 @@ const errorOf = (call: Promise<unknown>): Promise<RaftError> =>
     (error: RaftError) => error,
   );
 
+class FormError extends TypeError {
+  code = 'FORM';
+  #field = 'email';
+
+  get field(): string {
+    return this.#field;
+  }
+}
+
+const issues = [{ path: ['email'], message: 'required' }];
+const throwers = {
+  text: () => 'no such user',
+  number: () => 404,
+  object: () => ({ status: 409, retry: [1, 2] }),
+  nested: () => new Error('outer', { cause: Object.assign(new RangeError('inner', { cause: 'root' }), { code: 7 }) }),
+  issues: () => Object.defineProperties(new Error('invalid'), { issues: { value: issues }, _zod: { value: issues } }),
+  getter: () => new FormError('invalid'),
+};
+const raise = (_state: object, name: keyof typeof throwers): never => {
+  throw throwers[name]();
+};
+
+/** Includes what `toEqual` ignores in an error. */
+function shapeOf(value: unknown): unknown {
+  if (!(value instanceof Error)) return value;
+  const keys = Object.getOwnPropertyNames(value).filter((key) => !['stack', '_zod'].includes(key));
+  return [value.name, Object.fromEntries(keys.map((key) => [key, shapeOf(Reflect.get(value, key))]))];
+}
+
+it.each([{}, { version: 1 }, { replicate: 'commands' }] as const)(
+  'a thrown value has one shape on every member and on a client, for commands and queries: %j',
+  async (options) => {
+    const stateMachine = defineStateMachine({ ...options, initial: {}, commands: { raise }, queries: { raise } });
+    const { reach, nodes, leader } = await startCluster(stateMachine);
+    await leader();
+    const client = closedAfterTest(connect({ ...reach, stateMachine }));
+    for (const [name, make] of Object.entries(throwers) as [keyof typeof throwers, () => unknown][]) {
+      const expected =
+        name === 'getter' ? ['TypeError', { message: 'invalid', code: 'FORM', field: 'email' }] : shapeOf(make());
+      for (const caller of [client, ...nodes]) {
+        const rejection = await errorOf(caller.propose(['raise', name]));
+        expect([rejection.code, shapeOf(rejection.cause)]).toEqual(['RAFT_COMMAND_REJECTED', expected]);
+      }
+      expect(shapeOf(await errorOf(client.read(['raise', name])))).toEqual(expected);
+      const reported = await new Promise((onError) =>
+        closedAfterTest({ close: client.subscribe(['raise', name], () => {}, { onError }) }),
+      );
+      expect(shapeOf(reported)).toEqual(expected);
+    }
+  },
+);
+
+it('tells a client of the previous release what it expects of a query that throws', () => {
+  const proto = errorToProto(new QueryThrewError('the query failed: invalid', throwers.getter()));
+  expect(proto).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', causeCodeString: 'FORM' });
+});
+
+it.each([undefined, Uint8Array.of(0xff)])('keeps the outcome and the code if the details are %j', (thrown) => {
+  const { error } = errorFrom({ code: 'RAFT_COMMAND_REJECTED', message: 'no', causeCodeNumber: 7, thrown });
+  expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', message: 'no', cause: { code: 7 } });
+});
+
 describe('the code of a thrown error', () => {
-  it('reaches the client of a versioned definition if it is a string or a number', async () => {
-    const { reach } = await startCluster(versioned, { bootstrap: { 1: '1' } });
-    const client = closedAfterTest(connect({ ...reach, stateMachine: versioned }));
-    for (const code of ['SOLD_OUT', '409', '', 409, 0, -1.5]) {
+  it.each([unversioned, versioned])('reaches the client if it is a string or a number (%#)', async (stateMachine) => {
+    const { reach } = await startCluster(stateMachine, { bootstrap: { 1: '1' } });
+    const client = closedAfterTest(connect({ ...reach, stateMachine }));
+    for (const code of ['SOLD_OUT', '409', '', 409, 0, -1.5, 'a\ud800']) {
       expect(await errorOf(client.propose(['fail', code]))).toMatchObject({
         code: 'RAFT_COMMAND_REJECTED',
         message: 'sold out',
         cause: { code },
       });
-      expect(await errorOf(client.read(['fail', code]))).toMatchObject({
-        code: 'RAFT_INVALID_ARGUMENT',
-        message: 'the query failed: sold out',
-        cause: { code },
-      });
+      expect(await errorOf(client.read(['fail', code]))).toMatchObject({ message: 'sold out', code });
     }
     for (const code of [null, true, { nested: 1 }]) {
       expect(await errorOf(client.propose(['fail', code]))).not.toHaveProperty('cause.code');
-      expect(await errorOf(client.read(['fail', code]))).not.toHaveProperty('cause.code');
+      expect(await errorOf(client.read(['fail', code]))).not.toHaveProperty('code');
     }
-  });
-
-  it('arrives with a replacement character instead of a lone surrogate', async () => {
-    const { reach } = await startCluster(versioned, { bootstrap: { 1: '1' } });
-    const client = closedAfterTest(connect({ ...reach, stateMachine: versioned }));
-    expect(await errorOf(client.propose(['fail', 'a\ud800']))).toMatchObject({ cause: { code: 'a\ufffd' } });
   });
 
   it('reaches the client if a query throws a frozen error', async () => {
@@ -58,14 +112,7 @@ describe('the code of a thrown error', () => {
     const stateMachine = defineStateMachine({ version: 1, initial: {}, commands: {}, queries: { find } });
     const { reach } = await startCluster(stateMachine, { bootstrap: { 1: '1' } });
     const client = closedAfterTest(connect({ ...reach, stateMachine }));
-    expect(await errorOf(client.read(['find']))).toMatchObject({ cause: { code: 404 } });
-  });
-
-  it('does not reach the client of an unversioned definition', async () => {
-    const { reach } = await startCluster(unversioned, { bootstrap: { 1: '1' } });
-    const client = closedAfterTest(connect({ ...reach, stateMachine: unversioned }));
-    expect(await errorOf(client.propose(['fail', 'SOLD_OUT']))).not.toHaveProperty('cause.code');
-    expect(await errorOf(client.read(['fail', 'SOLD_OUT']))).not.toHaveProperty('cause.code');
+    expect(await errorOf(client.read(['find']))).toMatchObject({ code: 404 });
   });
 
   it('reaches a retry that gets its result from the session table of a snapshot', async () => {
@@ -131,5 +178,5 @@ it('replaces a lone surrogate in an error message, and keeps it in arguments and
     code: 'RAFT_COMMAND_REJECTED',
     message: '😀\ufffd',
   });
-  expect(await errorOf(client.read(['reject', cut]))).toMatchObject({ message: 'the query failed: 😀\ufffd' });
+  expect(await errorOf(client.read(['reject', cut]))).toMatchObject({ message: cut });
 });

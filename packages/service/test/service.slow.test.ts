@@ -105,10 +105,7 @@ describe('a state machine from defineStateMachine', () => {
     const error = await client.propose(['withdraw', 'ada', 1]).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(CommandRejectedError);
     expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', message: 'insufficient funds' });
-    await expect(client.read(['audit'])).rejects.toMatchObject({
-      code: 'RAFT_INVALID_ARGUMENT',
-      message: 'the query failed: the auditor is out',
-    });
+    await expect(client.read(['audit'])).rejects.toThrow(new Error('the auditor is out'));
   });
 
   it('applies a command once and returns its first outcome when the response is lost', async () => {

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { RaftError, structuredCodec } from '@raft/core';
+import { describeThrown } from '@raft/core/internal';
 import { startCommand } from '@raft/cli/internal';
 import { toPlainJson } from '@raft/service/internal';
 import type { AppClient, Connection } from '../connection/connections.js';
@@ -19,8 +20,11 @@ export async function query(
   // Both built-in codecs decode plain JSON.
   const response = await app.read(Buffer.from(JSON.stringify([name, ...args])), { level }).catch((error: unknown) => {
     // A key that looks like a number is the usual mistake.
-    if (error instanceof RaftError && error.code === 'RAFT_INVALID_ARGUMENT' && typeof args[0] === 'number')
-      error.message += ' (the first argument was sent as a number; for a string, add --types string)';
+    const hint =
+      typeof args[0] === 'number' ? ' (the first argument was sent as a number; for a string, add --types string)' : '';
+    if (!(error instanceof RaftError))
+      throw new NotDoneError(`the query failed: ${describeThrown(error)}${hint}`, exitCodes.failed);
+    if (error.code === 'RAFT_INVALID_ARGUMENT') error.message += hint;
     throw error;
   });
   const result = decodeResult(response);

@@ -201,10 +201,7 @@ async function expectCodes(app: App): Promise<void> {
     code: 'RAFT_COMMAND_REJECTED',
     cause: { code: 'SOLD_OUT' },
   });
-  await expect(app.read(['fail', 'a', 404], patient)).rejects.toMatchObject({
-    code: 'RAFT_INVALID_ARGUMENT',
-    cause: { code: 404 },
-  });
+  await expect(app.read(['fail', 'a', 404], patient)).rejects.toMatchObject({ code: 404 });
 }
 
 async function expectTime(app: App): Promise<void> {

@@ -64,7 +64,7 @@ export function valueFormats(
 }
 
 /** Wraps an error thrown by application code. `cause` can be any value. */
-export function invalid(what: string, cause: unknown): InvalidArgumentError {
+function invalid(what: string, cause: unknown): InvalidArgumentError {
   // This error class can describe any thrown value without throwing itself.
   const { message } = new CommandRejectedError(cause);
   return Object.assign(new InvalidArgumentError(`${what}: ${message}`), { cause });

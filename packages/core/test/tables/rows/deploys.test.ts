@@ -1,7 +1,5 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createNode, structuredCodec, table } from '../../../src/index.js';
-import type { StateMachine } from '../../../src/index.js';
-import { traitsOf } from '../../../src/internal.js';
+import { describe, expect, test } from 'vitest';
+import { structuredCodec, table } from '../../../src/index.js';
 import { keysOf } from '../support.js';
 import type { Db, Row } from '../support.js';
 import { add, count, rows, startRows } from './support.js';
@@ -136,10 +134,14 @@ describe('a table that a release lacks', () => {
 
 describe('a version', () => {
   const edits = [
-    [{}, { replicate: 'commands' }, "replicate: 'rows' and no codec"],
-    [{ replicate: 'commands' }, {}, "replicate: 'commands'"],
-    [{}, { codec: structuredCodec() }, "replicate: 'rows' and no codec"],
-    [{ codec: structuredCodec() }, { codec: custom() }, "replicate: 'rows' and codec: structuredCodec()"],
+    [{}, { replicate: 'commands' }, "was released with replicate: 'rows' and no codec; keep that"],
+    [{ replicate: 'commands' }, {}, 'logs commands in this cluster'],
+    [{}, { codec: structuredCodec() }, "was released with replicate: 'rows' and no codec"],
+    [
+      { codec: structuredCodec() },
+      { codec: custom() },
+      "was released with replicate: 'rows' and codec: structuredCodec()",
+    ],
   ] as const;
 
   describe.each(['log', 'snapshot'])('in the %s', (where) => {
@@ -148,15 +150,14 @@ describe('a version', () => {
       for (const _ of [1, 2]) await t.propose('1', add);
       if (where === 'snapshot') await t.run(t.node('1').snapshot());
       await expect(t.restart('1', rows(edited), { isCrash: true })).rejects.toThrow(
-        `version 1 of the definition was released with ${message}; keep that, and add a version`,
+        `version 1 of the definition ${message}`,
       );
       await t.restart('1', rows(released));
       expect(await t.read('1', count)).toBe(2);
     });
   });
 
-  test('never inherits replicate', () => {
-    expect(() => rows({ version: 2, previous: rows(), replicate: undefined })).toThrow('set replicate in this version');
+  test('refuses an unknown mode', () => {
     expect(() => rows({ replicate: 'row' })).toThrow(/replicate.*'rows' or 'commands'/);
   });
 
@@ -275,36 +276,5 @@ describe('a member that replays a switch with an edited migrate', () => {
     await t.clock.advance(500);
     expect(t.logged('node_failed')).toMatchObject([{ id: '3', message: expect.stringContaining('edited migrate') }]);
     expect(await t.read('2', (db) => db.b.get('x').n)).toBe(1);
-  });
-});
-
-test('a wrapper may replace query, but not apply or the decoding of commands', () => {
-  const machine = rows()() as StateMachine<unknown>;
-  const nodeOf = (own: object) => () => createNode({ stateMachine: { ...machine, ...own } } as never);
-  expect(nodeOf({ apply: (entries: never) => machine.apply(entries) })).toThrow('cannot replace apply');
-  expect(nodeOf({ codec: { ...machine.codec, decode: () => [] } })).toThrow('cannot replace codec.decode');
-  expect(traitsOf({ ...machine, query() {} }).rowLog).toBeDefined();
-});
-
-describe('stopIfResultsDiffer', () => {
-  const first = () => rows({ replicate: 'commands', stopIfResultsDiffer: true });
-
-  test.each([
-    [{ replicate: 'commands' }, 1],
-    [{ replicate: 'commands', stopIfResultsDiffer: true }, 0],
-    [{ replicate: 'commands', stopIfResultsDiffer: false }, 0],
-    [{}, 0],
-  ])('warns if a version that needs it only inherits it: %o', async (own, warnings) => {
-    const t = await startRows(rows({ version: 2, previous: first(), ...own }), ['1']);
-    expect(t.logged('option_inherited')).toHaveLength(warnings);
-  });
-
-  test('warns if no version logs commands', () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    rows({ version: 2, previous: first(), stopIfResultsDiffer: true });
-    expect(warn).not.toHaveBeenCalled();
-    rows({ stopIfResultsDiffer: true });
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('ignoring stopIfResultsDiffer'));
   });
 });

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import { CommandRejectedError, EntryType } from '../../../src/index.js';
 import { watch } from '../../node/support/outcome.js';
@@ -66,7 +67,7 @@ function fail(): never {
 }
 
 test.each([
-  ['a string', 'plain', { message: 'plain' }],
+  ['a string', 'plain', { message: 'plain', cause: 'plain' }],
   ['an object', { code: 7, message: 'odd', cause: 1 }, { message: 'odd', cause: { code: 7, cause: 1 } }],
   ['an object whose name is not a string', { message: 'odd', name: { toString: 1 }, toString: 2 }, { message: 'odd' }],
   [
@@ -87,6 +88,64 @@ test.each([
   );
   expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', ...expected });
   expect(JSON.stringify(t.entries().at(-1)).length).toBeLessThan(2000);
+});
+
+/** Returns the cause that a follower's caller gets, after checking that a session's retry gets the same. */
+async function causeOf(thrown: unknown): Promise<Row> {
+  const t = await startRows();
+  const raise = () => {
+    // oxlint-disable-next-line typescript/only-throw-error -- a command may throw anything.
+    throw thrown;
+  };
+  const node = t.node(t.followers()[0]);
+  const { id } = await t.run(node.openSession());
+  const options = { session: { id, sequence: 1, firstUnacknowledged: 1 } };
+  const [first, retry] = [
+    await caught(t.propose(node.id, raise, options)),
+    await caught(t.propose(node.id, raise, options)),
+  ];
+  expect(inspect(retry.cause, { showHidden: true, depth: null })).toBe(
+    inspect(first.cause, { showHidden: true, depth: null }),
+  );
+  await t.expectHealthy();
+  return first.cause;
+}
+
+test('a rejection keeps inner errors, and properties that are not enumerable', async () => {
+  const inner = Object.assign(new RangeError('inner', { cause: 'root' }), { code: 'INNER' });
+  const hidden = { issues: { value: [{ path: ['name'] }] }, _zod: { value: {} }, sourceURL: { value: '/app.js' } };
+  const cause = await causeOf(Object.defineProperties(new AggregateError([inner], 'outer', { cause: inner }), hidden));
+  expect(Object.getOwnPropertyNames(cause).toSorted()).toEqual([
+    'cause',
+    'errors',
+    'issues',
+    'message',
+    'name',
+    'stack',
+  ]);
+  expect([Object.keys(cause), cause.issues]).toEqual([['name'], [{ path: ['name'] }]]);
+  for (const each of [cause.cause, cause.errors[0]]) {
+    expect(each).toBeInstanceOf(RangeError);
+    expect([each.message, each.code, each.cause]).toEqual(['inner', 'INNER', 'root']);
+  }
+});
+
+test('a rejection leaves out only the parts of a property that the codec cannot hold', async () => {
+  const issue: Row = { path: ['age'], pattern: /x/, minimum: 1n, nested: [new Error('too young')] };
+  issue.self = issue;
+  const { issues } = await causeOf(Object.assign(new Error('invalid'), { issues: [issue] }));
+  expect(issues).toEqual([{ path: ['age'], nested: [{ message: 'too young' }] }]);
+});
+
+test('a rejection has at most 64 KiB of properties, and eight levels of causes', async () => {
+  let error = new Error('0');
+  error.cause = error;
+  for (let level = 1; level <= 20; level++) error = new Error(String(level), { cause: error });
+  const text = 'x'.repeat(40_000);
+  const cause = await causeOf(Object.assign(error, { first: text, second: text, third: 3 }));
+  expect(Object.keys(cause)).toEqual(['first', 'third']);
+  const depthOf = (each: Row): number => (each.cause === undefined ? 0 : 1 + depthOf(each.cause));
+  expect(depthOf(cause)).toBe(8);
 });
 
 test('a leader that lacks a forwarded command rejects it, and nobody stops', async () => {

@@ -12,8 +12,7 @@ import type { Db, Row } from '../support.js';
 export type Release = () => object;
 type Call = [name: string, ...args: unknown[]];
 
-export const rows = (own: object = {}): Release =>
-  scripted({ replicate: 'rows', tables: { a: table(), b: table() }, ...own });
+export const rows = (own: object = {}): Release => scripted({ tables: { a: table(), b: table() }, ...own });
 
 export const add = (db: Db): number => ++(db.a.get('n') ?? db.a.set('n', { n: 0 })).n;
 export const count = (db: Db): number => db.a.get('n')?.n ?? 0;

@@ -1,0 +1,51 @@
+import { decodeConfiguration } from '../../consensus/configuration.js';
+import { switchKindOf, switchRowsOf } from '../../consensus/extensions/version-switch.js';
+import type { Raft } from '../../consensus/raft.js';
+import type { InvalidArgumentError } from '../../errors.js';
+import type { Configuration, Entry, NodeId } from '../../types.js';
+import { decodeModes, decodeTables } from '../commands/command-names.js';
+import { modeError } from '../machine/row-log.js';
+import type { MachineTraits } from '../machine/traits.js';
+import type { Versions } from '../machine/versions.js';
+
+// A version logs either commands or rows, forever. A member with the other mode would misread the log, so it refuses to start, or
+// stops when it joins. Until the switch, it is the switch that is refused.
+
+/** Applying the log would find the same faults, but only after this node has written to its storage, or even won an election. */
+export function checkStoredModes(traits: MachineTraits, entries: readonly Entry[], latest: Configuration): void {
+  const { versions } = traits;
+  for (const entry of entries.filter(switchKindOf)) {
+    const version = versions?.fromCommandVersion(decodeConfiguration(entry.data).commandVersion ?? 0) ?? 0;
+    const rows = switchRowsOf(entry);
+    if (versions?.known.includes(version) && rows !== versions.rowEncodingOf(version)) throw modeError(version, rows);
+  }
+  const error = validateUnversionedMode(traits, latest);
+  if (error !== undefined) throw error;
+}
+
+/** Without a version, the members' records show what they would log, even before the first command. */
+export function validateUnversionedMode(
+  { rowLog, versions }: MachineTraits,
+  { commandNames = {}, commandVersion = 0 }: Configuration,
+): InvalidArgumentError | undefined {
+  if (rowLog?.encodings.has(0) !== true) return undefined;
+  if (versions !== undefined && versions.fromCommandVersion(commandVersion) > versions.unversionedLatest)
+    return undefined;
+  const records = Object.values(commandNames);
+  const logsCommands = records.length > 0 && records.every((record) => !decodeModes(record).has(0));
+  return logsCommands ? modeError(0, undefined) : undefined;
+}
+
+const describeMode = (rows: string | undefined): string =>
+  rows === undefined ? 'commands' : rows === 'values' ? 'rows' : `rows (${rows} codec)`;
+
+/** Says why a switch to `version` would stop either this node or member `id`, if that member's record shows it. */
+export function findModeConflict(raft: Raft, versions: Versions, version: number, id: NodeId): string | undefined {
+  const record = raft.commandNamesOf(id);
+  if (!record) return undefined;
+  const [own, modes] = [versions.rowEncodingOf(version), decodeModes(record)];
+  // The previous release lists only the tables whose rows it logs. It logs those only for a version that asks for it.
+  if (modes.size === 0 && decodeTables(record).length > 0 && own !== 'values') return undefined;
+  if (modes.get(version) === own) return undefined;
+  return `version ${version} logs ${describeMode(modes.get(version))} on node ${id}, but ${describeMode(own)} on this node; deploy the same release, with the same replicate and codec, to all members`;
+}
