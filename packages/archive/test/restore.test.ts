@@ -1,6 +1,6 @@
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineTables, structuredCodec, table } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '@raft/core';
 import { saveBackup } from '@raft/storage-common';
 import { describe, expect, test } from 'vitest';
 import { archiveStatus, readRows, writeBackup } from '../src/index.js';
@@ -105,6 +105,18 @@ describe('readRows', () => {
       await expect(pricesOf(source, misspelled)).rejects.toThrow('the tables are: orders, users');
       await expect(pricesOf(source, { at: 1 })).rejects.toMatchObject(invalid);
     }
+  });
+
+  test.each([
+    ['a state', defineStateMachine({ initial: {}, commands: { put() {} }, queries: {} })],
+    ['a versioned state', defineStateMachine({ version: 1, initial: {}, commands: { put() {} }, queries: {} })],
+    ['versioned objects', defineObjects({ version: 1, initial: {}, commands: { put() {} }, queries: {} })],
+  ])('refuses a cluster and a backup with %s', async (_, stateMachine) => {
+    const world = await World.start({ stateMachine });
+    await world.call('put', 'a', 1);
+    const file = join(world.root, 'saved');
+    await saveBackup(world.client, file);
+    for (const source of [world.client, file]) await expect(pricesOf(source)).rejects.toThrow(/uses? defineTables/);
   });
 
   test('rejects a misspelled table of an archive, but not one that a deploy has added since the backup', async () => {

@@ -129,7 +129,7 @@ describe('the archiver', () => {
       await world.call('put', 'b', 3);
       await world.sync();
       for (const options of [{}, { stateMachine }])
-        expect(await world.feed({ since: 0, ...options })).toEqual(['call', 'initial a:->2 b:->3']);
+        expect(await world.feed({ since: 0, ...options } as never)).toEqual(['call', 'initial a:->2 b:->3']);
     },
   );
 

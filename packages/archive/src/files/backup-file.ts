@@ -12,6 +12,9 @@ export interface StateHeader {
   readonly encoding: string | undefined;
 }
 
+/** The encoding that a backup or a switch records for the rows of `defineStateMachine` and `defineObjects`. */
+export const VALUES = 'values';
+
 export interface BackupVisitor {
   /** Called before the first row. */
   header?(header: StateHeader): void;
@@ -54,7 +57,7 @@ export async function readBackup(chunks: AsyncIterable<Uint8Array>, visitor: Bac
 async function readState(state: AsyncIterable<Uint8Array>, visitor: BackupVisitor): Promise<StateHeader> {
   const { app, store } = await splitSnapshot(state);
   const { header, body } = await readHeader(app ?? store);
-  if (header === undefined || header.version === 0) throw noTables();
+  if (header === undefined || header.version === 0 || header.rows === VALUES) throw noTables();
   const result = { version: header.version, time: header.time, encoding: header.rows };
   visitor.header?.(result);
   async function* tables(): AsyncGenerator<Uint8Array, void> {

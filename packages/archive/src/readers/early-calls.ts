@@ -1,4 +1,5 @@
 import { applyChange, isPatch, keyOf, LogTime, tableOf } from '@raft/core/internal';
+import { VALUES } from '../files/backup-file.js';
 import type { Backup } from '../files/format.js';
 import { type Encoding, toRowEntry } from './row-entry.js';
 import { type AnyChange, changeOf } from './rows.js';
@@ -44,7 +45,9 @@ export class EarlyCalls {
   switchTo(version: number, encoding: string | undefined): void {
     this.#known.clear();
     this.#encoding =
-      encoding === undefined ? undefined : { version, format: this.#selection.formatOf(version, encoding) };
+      encoding === undefined || encoding === VALUES
+        ? undefined
+        : { version, format: this.#selection.formatOf(version, encoding) };
   }
 
   forget(): void {
