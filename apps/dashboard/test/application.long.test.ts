@@ -14,6 +14,7 @@ const secret = 'secret-order';
 const tables = { orders: table<{ payBy: number }>(), order_items: table<object>(), customers: table<object>() };
 const first = defineTables({
   version: 1,
+  replicate: 'commands',
   tables,
   commands: {
     place(db, id: string, payBy: number) {
@@ -35,7 +36,6 @@ function second(automatic: boolean) {
     version: 2,
     previous: first,
     automatic,
-    replicate: 'rows',
     tables,
     commands: {},
     queries: {},

@@ -1,6 +1,7 @@
 import { cpSync, lstatSync } from 'node:fs';
 import { ChannelError, defineStateMachine } from '@raft/core';
 import type { Applied, AttachContext, Connector } from '@raft/core';
+import { KvStateMachine } from '@raft/kv';
 import { connect } from '@raft/service';
 import { inspectFileStorage } from '@raft/storage-file';
 import { tcpConnector } from '@raft/transport-tcp';
@@ -165,15 +166,18 @@ describe('joinCluster({ stateMachine })', () => {
     await expect(start({ commandVersions, stateMachine, thread: true })).rejects.toThrow('set it on the state machine');
   });
 
-  it('refuses to start without a command that it has to replay', async () => {
+  it.for(['commands', 'rows'] as const)('needs a removed command only to replay it, with %s', async (replicate) => {
     const member = { ...quiet, directory: await temporaryDirectory() };
-    const cluster = await joinCluster({ ...member, stateMachine: bank });
+    const define = <Commands extends Record<string, () => number>>(commands: Commands) =>
+      defineStateMachine({ replicate, initial: {}, commands, queries: {} });
+    const cluster = await joinCluster({ ...member, stateMachine: define({ deposit: () => 0, close: () => 0 }) });
     onTestFinished(cluster.close);
-    await cluster.app.propose(['close', 'ada'], patient);
+    await cluster.app.propose(['close'], patient);
     const directory = await asAfterCrash(member.directory);
     await cluster.close();
-    const stateMachine = defineStateMachine({ initial: {}, commands: { deposit: () => 0 }, queries: {} });
-    await expect(start({ ...member, directory, stateMachine })).rejects.toThrow('start a version that defines close');
+    const stateMachine = define({ deposit: () => 0 });
+    const outcome = await start({ ...member, directory, stateMachine }).then(() => 'started', String);
+    expect(outcome).toContain(replicate === 'rows' ? 'started' : 'start a version that defines close');
     await start({ ...member, stateMachine });
   });
 
@@ -213,8 +217,9 @@ describe('joinCluster({ stateMachine })', () => {
     await one.node.snapshot();
     await one.close();
     old[0] = await start(members[0]);
+    const storeVersion = new KvStateMachine().commandVersions.latest;
     const all = [await redeploy(0), await redeploy(1), await redeploy(2)] as const;
-    await expect.poll(() => all[0].node.status().commandVersion).toBeGreaterThan(1);
+    await expect.poll(() => all[0].node.status().commandVersion).toBeGreaterThan(storeVersion);
     expect(await all[0].app.propose(['deposit', 'ada', 5], patient)).toBe(5);
 
     for (const { node, app } of all) {

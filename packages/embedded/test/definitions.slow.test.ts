@@ -7,8 +7,14 @@ import { freePeers, start, temporaryDirectory } from './support.js';
 skipStalls();
 
 const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+/** With logged commands, the state keeps the very objects that `item` returns. */
 const listOf = (item: () => unknown) =>
-  defineStateMachine({ initial: [] as unknown[], commands: { add: (list) => list.push(item()) }, queries: {} });
+  defineStateMachine({
+    replicate: 'commands',
+    initial: [] as unknown[],
+    commands: { add: (list) => list.push(item()) },
+    queries: {},
+  });
 
 it("the store's commands continue while the application's state is encoded", async () => {
   let [encoded, isSlow] = [0, true];

@@ -33,8 +33,12 @@ describe.each(['peers', 'discover'])('with %s', (option) => {
     const both = await Promise.all([join('1', 5), join('2', 50)]);
     await using one = both[0];
     await using other = both[1];
-    await one.app.propose(['sell', 'key'] as never, { timeoutMs: 30_000 });
-    expect(await Promise.all(both.map(({ app }) => app.read(['free', 'key'] as never)))).toEqual([4, 49]);
+    const before = (await one.app.propose(['sell', 'key'] as never, { timeoutMs: 30_000 })) as number;
+    // Both members get the leader's result.
+    expect(await Promise.all(both.map(({ app }) => app.read(['free', 'key'] as never)))).toEqual([
+      before - 1,
+      before - 1,
+    ]);
     await expect.poll(() => reported).toHaveLength(2);
     expect(reported).toContainEqual([5, 'error', other.node.id]);
     expect(reported).toContainEqual([50, 'error', one.node.id]);

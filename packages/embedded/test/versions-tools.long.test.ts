@@ -22,7 +22,7 @@ it('the offline tools inspect and recover the data of a versioned state machine'
 
   expect((await inspectBackup(backup, { output: 'text' })).output).toMatch(/commands +add, .*expire.*is intact/s);
   const dump = await storage('dump', '--data', directory);
-  expect(dump).toMatch(/sessionCommand +command now$/m);
+  expect(dump).toMatch(/sessionCommand +command now: changed /m);
   expect(dump).toContain(`time ${new Date(now).toISOString()}`);
   expect(await storage('verify', '--data', directory)).toMatch(/no problems$/);
   await storage('recover', '--data', directory, '--new-cluster-id', 'new', '--apply');

@@ -48,7 +48,9 @@ const hosts: Record<string, (setup: Setup) => Promise<Member>> = {
   joinCluster: (setup) => joinCluster(setup) as never,
 };
 
+/** These wrappers replace `apply`, which only logged commands allow. */
 const definition = (fee: number, commands = {}) => ({
+  replicate: 'commands' as const,
   initial: { total: 0 },
   commands: { order: (state: { total: number }) => (state.total += fee), ...commands },
   queries: { total: (state: { total: number }) => state.total },

@@ -12,6 +12,9 @@ skipStalls();
 
 const statuses = ({ members }: CheckResult): string[] => members.map(({ id, status }) => `${id} ${status}`);
 
+/** Makes a replica differ from those that have applied a deposit. */
+const reset = (machine: ReturnType<typeof bank>): Promise<void> => machine.restore(bank().snapshot());
+
 it('finds the replica of a custom state machine that has diverged', async () => {
   const machines = [bank(), bank(), bank()];
   const unused = [...machines];
@@ -19,7 +22,7 @@ it('finds the replica of a custom state machine that has diverged', async () => 
   const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
   await client.propose(['deposit', 'ada', 1]);
   expect((await client.check()).ok).toBe(true);
-  await machines[1]!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  await reset(machines[1]!);
   const result = await client.check();
   expect([result.ok, statuses(result)]).toEqual([false, ['1 agrees', '2 differs', '3 agrees']]);
 });
@@ -31,7 +34,9 @@ it('warns in the log that the advised repair discards writes', async () => {
     logger: (_, message) => void logged.push(message),
   });
   const client = closedAfterTest(connect({ ...reach, stateMachine: bank }));
-  await machines.get('2')!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  await client.propose(['deposit', 'ada', 1]);
+  expect((await client.check()).ok).toBe(true);
+  await reset(machines.get('2')!);
   await client.check();
   expect(logged).toContainEqual(expect.stringMatching(/--repair.*discards the writes.*acknowledged/));
 });
@@ -47,7 +52,7 @@ it('repairs a replica, but not from a leader that the others disagree with', asy
   expect(await client.check({ repair: true })).toMatchObject({ ok: true, repaired: [] });
   await expect(client.check({ repair: 'no' as never })).rejects.toThrow('invalid repair');
 
-  await machines.get(id)!.apply([{ index: 1, term: 1, command: ['deposit', 'ada', 1] }]);
+  await reset(machines.get(id)!);
   await expect(client.check({ repair: true })).rejects.toMatchObject({
     code: 'RAFT_INVALID_ARGUMENT',
     maybeDone: false,

@@ -159,6 +159,7 @@ test('a node that stops itself closes its transport', async () => {
 test('a state that cannot be serialized fails the snapshot, and the node reports the error until a snapshot succeeds', async () => {
   const initial: { since?: unknown } = {};
   const clock = defineStateMachine({
+    replicate: 'commands',
     initial,
     commands: {
       setDate: (state, ms: number) => void (state.since = new Date(ms)),

@@ -6,6 +6,7 @@ export const load = (checkout, name) => import(pathToFileURL(`${checkout}/packag
 
 export const journal = ({ defineStateMachine }) =>
   defineStateMachine({
+    replicate: 'commands',
     initial: { ids: [] },
     commands: {
       record(state, id, kind) {

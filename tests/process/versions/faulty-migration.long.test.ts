@@ -10,8 +10,8 @@ const fixed: AppRelease = { application: 'accounts', version: 1 };
 const versionKeyAndCause = new RegExp(`(?=.*version 1\\b)(?=.*"${dormantAccount}").*unsupported payment id`);
 
 /** Starts the released application, with one object that a faulty migration rejects. */
-async function startCluster(api: Api): Promise<LedgerCluster> {
-  const cluster = await LedgerCluster.start(api, released);
+async function startCluster(api: Api, release = released): Promise<LedgerCluster> {
+  const cluster = await LedgerCluster.start(api, release);
   await cluster.pay('1', dormantAccount, 'legacy');
   await cluster.waitForWrites();
   return cluster;
@@ -50,8 +50,10 @@ describe.for(apis)('%s', (api) => {
   );
 
   it('a migration that fails only after the switch loses nothing once a fixed release starts', async () => {
-    const cluster = await startCluster(api);
-    const faulty: AppRelease = { ...fixed, fault: 'after the switch' };
+    // With logged commands, every member migrates the object when it applies the command.
+    const replicate = 'commands';
+    const cluster = await startCluster(api, { ...released, replicate });
+    const faulty: AppRelease = { ...fixed, replicate, fault: 'after the switch' };
     for (const id of ids) await cluster.replace(id, faulty);
     await cluster.waitForVersion(1);
 
@@ -64,7 +66,7 @@ describe.for(apis)('%s', (api) => {
       expect(await ending).toEqual({ code: 1, stderr: expect.stringMatching(versionKeyAndCause) });
     await cluster.killAll();
 
-    await Promise.all(ids.map((id) => cluster.start(id, fixed)));
+    await Promise.all(ids.map((id) => cluster.start(id, { ...fixed, replicate })));
     await cluster.waitForWrites();
     await cluster.verify();
     expect(await cluster.member('1').call('payments', dormantAccount)).toEqual([

@@ -207,7 +207,7 @@ describe.each([
   });
 
   it('a command that blocks every server is applied once, and returns the first result', async () => {
-    const { clock, state, done, connected } = await blockingCluster(0, options);
+    const { clock, state, done, connected } = await blockingCluster(0, { ...options, replicate: 'commands' });
     const client = await connected();
     const write = watch(client.propose(['add', 2000]));
     await clock.advance(2000);
