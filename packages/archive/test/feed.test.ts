@@ -31,6 +31,7 @@ describe('calls', () => {
       [{ table: 'orders', key: 'a', before: second }],
     ]);
     expect(events[1]).toMatchObject({ cause: 'call', call: ['reprice', 'a', 2], index, version: 1 });
+    expect(events[2]!.call).toEqual(['remove']);
     expect(events[1]!.time).toSatisfy((time: number) => +since < time && time < +until);
   });
 

@@ -28,7 +28,9 @@ export const commands = {
 
 export const longNote = 'a long note '.repeat(40);
 
-export const shop = defineTables({ version: 1, replicate: 'rows', tables, commands, queries: {} });
+const logArguments = ['put', 'reprice'] as const;
+
+export const shop = defineTables({ version: 1, tables, commands, queries: {}, logArguments });
 
 /** Converts the prices to cents. */
 export const centsShop = defineTables({
@@ -39,6 +41,7 @@ export const centsShop = defineTables({
   migrate: { orders: (order) => ({ ...order, price: order.price * 100 }) },
   commands,
   queries: {},
+  logArguments,
 });
 
 export const commandsShop = defineTables({ version: 1, replicate: 'commands', tables, commands, queries: {} });

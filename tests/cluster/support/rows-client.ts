@@ -46,6 +46,7 @@ export function shopOf({ replicate = 'rows', codec }: ShopOptions = {}) {
   return defineTables({
     version: 1,
     replicate,
+    logArguments: ['put'],
     ...(codec && { codec }),
     tables: {
       users: table<{ city: string; age: number }>().index('byCity', ({ city, age }) => [city, age]),
