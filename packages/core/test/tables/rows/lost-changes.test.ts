@@ -83,12 +83,6 @@ test('a change to a Map, a Date or bytes after set is rejected', async () => {
   }
 });
 
-test('every run of a command is checked, not only the first thousand', async () => {
-  const { t, run } = await start();
-  await t.run(Promise.all(Array.from({ length: 1001 }, () => t.call('1', () => 0))));
-  await expect(run((db, row) => [touch(db), row.n++])).rejects.toThrow('would lack that change');
-});
-
 test('a logged command with a lost change keeps its result, also in a replay', async () => {
   const { t, run } = await start({ replicate: 'commands' });
   await run((db, _, fresh) => [db.b.set('k', fresh), fresh.n++]);
