@@ -39,7 +39,7 @@ function second(automatic: boolean) {
     tables,
     commands: {},
     queries: {},
-    alarms: {},
+    alarms: undefined,
     migrate: { orders },
   });
 }

@@ -101,7 +101,7 @@ describe('testStateMachine', () => {
       defineTables({
         version: 3,
         previous: second,
-
+        alarms: undefined,
         tables: { tickets: table<Ticket>().index('byLuck', (ticket) => [ticket.luck]) },
         commands: { draw: (db) => db.tickets.list({ index: 'byLuck', limit: 1 }).items[0]?.row.luck },
         queries: {},

@@ -51,6 +51,7 @@ test('rejects a migration that fails on an object which the test never reads', a
   const v2 = defineObjects({
     version: 2,
     previous: v1,
+    alarm: undefined,
     initial: {},
     migrate: () => JSON.parse('') as object,
     commands: {},
