@@ -139,17 +139,16 @@ const tables = {
 };
 
 describe.each<[string, () => object, boolean, number?]>([
-  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' }), true, LOGGED_LEVELS],
-  [
-    'rows with structuredCodec',
-    defineTables({ ...tables, replicate: 'rows', codec: structuredCodec() }),
-    true,
-    LOGGED_LEVELS,
-  ],
-  ['tables that log commands', defineTables(tables), true],
-  ['objects', defineObjects(plain), false],
-  ['one state', defineStateMachine(plain), false],
-])('with %s', (_, release, isAtomic, limit = RESULT_LEVELS) => {
+  ['tables that log rows', defineTables(tables), true, LOGGED_LEVELS],
+  ['rows with structuredCodec', defineTables({ ...tables, codec: structuredCodec() }), true, LOGGED_LEVELS],
+  ['tables that log commands', defineTables({ ...tables, replicate: 'commands' }), true],
+  ['objects', defineObjects(plain), false, LOGGED_LEVELS],
+  ['objects that log commands', defineObjects({ ...plain, replicate: 'commands' }), false],
+  ['one state', defineStateMachine(plain), false, LOGGED_LEVELS],
+  ['one state that logs commands', defineStateMachine({ ...plain, replicate: 'commands' }), false],
+])('with %s', (_, release, hasTables, limit = RESULT_LEVELS) => {
+  const isAtomic = hasTables || limit === LOGGED_LEVELS;
+
   test('every member and every replay accepts the deepest result, and rejects a deeper one', async () => {
     const t = await startRows(release);
     const node = t.node(t.followers()[0]);
@@ -175,11 +174,11 @@ describe.each<[string, () => object, boolean, number?]>([
     await expect(propose('argument', nested(VALUE_LEVELS))).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
     const failure = await propose('fail', 7000).catch((error: unknown) => error);
     expect([failure.message, levelsOf(failure.cause.details)]).toEqual(['invalid', limit < 7000 ? 0 : 7000]);
-    if (isAtomic) await expect(propose('keep', 7000)).rejects.toThrow('more than 100 levels');
+    if (hasTables) await expect(propose('keep', 7000)).rejects.toThrow('more than 100 levels');
     else await propose('keep', 7000);
     await t.run(t.node('1').snapshot());
     await t.restart('1', release);
-    expect(await t.run(t.node('1').read(['counter', 'key']))).toEqual([1, isAtomic ? 0 : 7000]);
+    expect(await t.run(t.node('1').read(['counter', 'key']))).toEqual([1, hasTables ? 0 : 7000]);
     await t.expectHealthy();
   });
 });

@@ -225,7 +225,12 @@ test.each(kinds)('%s rejects a command that a release without rows has appended'
 test('a replay skips the receipts of the previous release', async () => {
   const t = await startTickets(tables(commands), ['1']);
   await t.propose('1', 'add', 'key');
-  await appendAfterCrash(t, loggedCall, { type: EntryType.empty, data: new Uint8Array(17).fill(1) }, loggedCall);
+  await appendAfterCrash(
+    t,
+    loggedCall,
+    { type: EntryType.empty, data: new TextEncoder().encode('receipt\x01\x04\x01hash') },
+    loggedCall,
+  );
   await t.restart('1', tables(commands));
   expect([await t.propose('1', 'add', 'key'), t.errors()]).toEqual([4, []]);
 });

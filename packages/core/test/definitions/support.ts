@@ -12,12 +12,13 @@ interface Scripted {
 }
 type Functions = { run: (state: State, ...args: unknown[]) => unknown };
 
-/** A state machine that runs any function as a command or as a query. */
+/** A state machine that runs any function as a command or as a query. It has no node, so a command changes the live state. */
 export function scripted(codec?: Codec<unknown>, define: typeof defineStateMachine = defineStateMachine): Scripted {
   let code: Code;
   const run = (state: State, ...args: unknown[]): unknown => code(state, ...(args as never[]));
   const machine = define({
     ...(codec && { codec }),
+    replicate: 'commands',
     initial: {},
     commands: { run },
     queries: { run },

@@ -85,7 +85,13 @@ async function* streamOf(content: string, error?: Error) {
   if (error) throw error;
 }
 
-const counter = defineStateMachine({ version: 2, initial: { n: 0 }, commands: {}, queries: { n: (state) => state.n } });
+const counter = defineStateMachine({
+  version: 2,
+  replicate: 'commands',
+  initial: { n: 0 },
+  commands: {},
+  queries: { n: (state) => state.n },
+});
 const recorded = '\0["\\u0000versioned snapshot, format 1",2,1800000000000]\n{"n":7}';
 
 test('reads and writes versioned snapshot format 1', async () => {
@@ -114,6 +120,7 @@ test('a definition without a version refuses a versioned snapshot', async () => 
 
 describe('a snapshot that is in progress at a switch keeps the old state', () => {
   const definition = {
+    replicate: 'commands' as const,
     initial: { items: [] as string[] },
     commands: { add: (state: { items: string[] }, item: string) => state.items.push(item) },
     queries: {},
@@ -162,7 +169,12 @@ test('a restore reads the fields of initial once, however many objects there are
 });
 
 test('the digest of a migration describes the state at the time of the call', async () => {
-  const base = { initial: { n: 0 }, commands: { add: (state: { n: number }) => ++state.n }, queries: {} };
+  const base = {
+    replicate: 'commands' as const,
+    initial: { n: 0 },
+    commands: { add: (state: { n: number }) => ++state.n },
+    queries: {},
+  };
   const release = defineObjects({ ...base, version: 1, previous: defineObjects(base) });
   async function digestBefore(later: [string, string][]) {
     const machine = release();

@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { createNode, defineStateMachine, seededRandom, structuredCodec } from '../../src/index.js';
 import type { Message } from '../../src/index.js';
 import { recorder } from './support/recorder.js';
-import { type Shop, shopDefinition, shops, startShop } from './support/shop.js';
+import { commandShops, type Shop, shopDefinition, shops, startCommandShop, startShop } from './support/shop.js';
 
 let shop: Shop;
 afterEach(() => {
@@ -19,24 +19,27 @@ const withDigest = (digest: (id: string) => unknown) => ({
   machine: (fee: () => unknown, id: string) => ({ ...shops.defineStateMachine(fee), digest: () => digest(id) }),
 });
 
-test.each(Object.entries(shops))('%s: logs a difference once, and shows it on every member', async (_, machine) => {
-  shop = await startShop({ machine });
-  shop.fees[3] = 2;
-  await shop.order();
-  await shop.clock.advance(15_000);
-  expect(shop.differing()).toEqual([['3'], ['3'], ['3']]);
-  const first = shop.node('2').status().lastCheck!.index;
-  await shop.run(shop.node('1').transferLeadership('2'));
-  await shop.order();
-  await shop.clock.advance(30_000);
-  expect(shop.node('2').status().lastCheck!.index).toBeGreaterThan(first);
-  expect(shop.logged('replicas_differ')).toMatchObject([
-    { level: 'error', message: expect.stringMatching(/node 3 .*--repair/) },
-  ]);
-});
+test.each(Object.entries(commandShops))(
+  '%s: logs a difference once, and shows it on every member',
+  async (_, machine) => {
+    shop = await startShop({ machine });
+    shop.fees[3] = 2;
+    await shop.order();
+    await shop.clock.advance(15_000);
+    expect(shop.differing()).toEqual([['3'], ['3'], ['3']]);
+    const first = shop.node('2').status().lastCheck!.index;
+    await shop.run(shop.node('1').transferLeadership('2'));
+    await shop.order();
+    await shop.clock.advance(30_000);
+    expect(shop.node('2').status().lastCheck!.index).toBeGreaterThan(first);
+    expect(shop.logged('replicas_differ')).toMatchObject([
+      { level: 'error', message: expect.stringMatching(/node 3 .*--repair/) },
+    ]);
+  },
+);
 
 test('a difference is not only blamed on the application, because a reverted disk causes one too', async () => {
-  shop = await startShop();
+  shop = await startCommandShop();
   shop.fees['3'] = 2;
   await shop.order();
   await shop.clock.advance(15_000);
@@ -45,12 +48,16 @@ test('a difference is not only blamed on the application, because a reverted dis
 
 const DEFAULTS = Object.freeze({ tags: ['a'] });
 const withV8 = (fee: () => unknown) =>
-  defineStateMachine({ ...shopDefinition(fee), codec: { encode: serialize, decode: deserialize } })();
+  defineStateMachine({
+    ...shopDefinition(fee),
+    replicate: 'commands',
+    codec: { encode: serialize, decode: deserialize },
+  })();
 
 test.each([
-  ['a frozen constant', shops.defineStateMachine, () => DEFAULTS],
-  ['a shallow copy', shops.defineStateMachine, () => ({ ...DEFAULTS })],
-  ['a constant in an object', shops.defineObjects, () => DEFAULTS],
+  ['a frozen constant', commandShops.defineStateMachine, () => DEFAULTS],
+  ['a shallow copy', commandShops.defineStateMachine, () => ({ ...DEFAULTS })],
+  ['a constant in an object', commandShops.defineObjects, () => DEFAULTS],
   ['a constant and a custom codec', withV8, () => DEFAULTS.tags],
 ])('%s is not a difference, and does not hide one', async (_, make, constant) => {
   shop = await startShop({ autoCheck: true, machine: (fee) => make(() => [constant(), fee()]) });
@@ -68,7 +75,7 @@ test.each([
 
 test('prints a difference without a logger', async () => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
-  shop = await startShop({ logger: undefined });
+  shop = await startCommandShop({ logger: undefined });
   shop.fees[3] = 2;
   await shop.order();
   await shop.clock.advance(15_000);
@@ -125,7 +132,7 @@ test('checks less and less often, but soon after a member starts', async () => {
 });
 
 test('checks a member that missed a check when it returns, and keeps it listed while it is away', async () => {
-  shop = await startShop();
+  shop = await startCommandShop();
   shop.fees[3] = 2;
   await shop.order();
   shop.cluster.network.isolate('3');
@@ -145,7 +152,7 @@ test.each([
   ['the result of a repair', (message: Message) => 'admin' in message && /"checked"/.test(message.admin ?? '')],
   ['a whole repair', () => true],
 ])('an idle member that missed %s stops reporting the difference', async (_, isLost) => {
-  shop = await startShop({ ids: ['1', '2', '3', '4', '5'] });
+  shop = await startCommandShop({ ids: ['1', '2', '3', '4', '5'] });
   shop.fees[3] = 2;
   await shop.order();
   await shop.clock.advance(15_000);
@@ -158,7 +165,7 @@ test.each([
 });
 
 test('checks again when a removal ends a tie', async () => {
-  shop = await startShop({ ids: ['1', '2', '3', '4'] });
+  shop = await startCommandShop({ ids: ['1', '2', '3', '4'] });
   shop.fees[3] = shop.fees[4] = 2;
   await shop.order();
   await shop.clock.advance(15_000);
@@ -189,7 +196,7 @@ test.each(['snapshot', 'check'] as const)('a manual %s does not wait for an auto
   expect(shop.logged('check_skipped')).toEqual([]);
 });
 
-test.each(Object.entries(shops))(
+test.each(Object.entries(commandShops))(
   '%s: says once that a value is too large, and can still be checked manually',
   async (_, machine) => {
     shop = await startShop({ machine });
@@ -210,7 +217,7 @@ test.each(Object.entries(shops))(
 );
 
 test('gives up on a slow encoding before it causes an election, and retries it', async () => {
-  shop = await startShop();
+  shop = await startCommandShop();
   let costMs = 0.2;
   const slow = () => new Proxy({}, { ownKeys: () => (shop.clock.stall(costMs), []) });
   shop.fees[1] = Array.from({ length: 10_000 }, slow);

@@ -85,11 +85,13 @@ async function callBoth(name: string, input: string): Promise<void> {
 }
 
 describe.each([
-  ['tables that log commands', defineTables(tables), 3],
-  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' }), 1],
-  ['objects', defineObjects({ ...common, initial: {} }), 3],
-  ['one state', defineStateMachine({ ...common, initial: {} }), 3],
-  ['one state with a version', defineStateMachine({ ...common, version: 1, initial: {} }), 3],
+  ['tables that log commands', defineTables({ ...tables, replicate: 'commands' }), 3],
+  ['tables that log rows', defineTables(tables), 1],
+  ['objects', defineObjects({ ...common, initial: {} }), 1],
+  ['objects that log commands', defineObjects({ ...common, replicate: 'commands', initial: {} }), 3],
+  ['one state that logs commands', defineStateMachine({ ...common, replicate: 'commands', initial: {} }), 3],
+  ['one state', defineStateMachine({ ...common, initial: {} }), 1],
+  ['one state with a version', defineStateMachine({ ...common, version: 1, initial: {} }), 1],
 ])('with %s', (_, release, runners) => {
   test('each member that runs a command with a bug counts it, and logs its location once per minute', async () => {
     const ids = ['1', '2', '3'];

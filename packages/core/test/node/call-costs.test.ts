@@ -51,15 +51,12 @@ function costsOf(id = '1'): Record<string, number[]> {
 }
 
 describe.each([
-  ['tables that log commands', defineTables(tables)],
-  ['tables that log rows', defineTables({ ...tables, replicate: 'rows' })],
+  ['tables that log commands', defineTables({ ...tables, replicate: 'commands' })],
+  ['tables that log rows', defineTables(tables)],
   ['objects', defineObjects({ ...common, initial: {} })],
   ['one state', single],
   ['one state with a version', defineStateMachine({ ...common, version: 1, initial: {} })],
-])('with %s', (kind, release) => {
-  // The first calls of a cheap table command run twice, to check that it is deterministic.
-  const repeats = kind === 'tables that log commands' ? 2 : 1;
-
+])('with %s', (_, release) => {
   test('the slow command of a batch and a slow query are logged by name, without their arguments', async () => {
     await start(release);
     await t.run(
@@ -94,9 +91,9 @@ describe.each([
     await expect(t.read('1', 'fail', 'key', 6)).rejects.toThrow(SECRET);
     for (const ms of [10, 20]) await t.read('1', 'report', 'key', ms);
     expect(costsOf()).toMatchObject({
-      'command sell': [2, 5 * repeats],
-      'command reprice': [1, 7 * repeats],
-      'command fail': [1, 4 * repeats],
+      'command sell': [2, 5],
+      'command reprice': [1, 7],
+      'command fail': [1, 4],
       'query fail': [1, 6],
       'query report': [2, 30],
     });
@@ -105,14 +102,15 @@ describe.each([
 });
 
 test('the runs of a subscription and the replay count', async () => {
-  await start(single);
+  const release = defineStateMachine({ ...common, replicate: 'commands', initial: {} });
+  await start(release);
   await t.run(t.node('1').barrier());
   t.node('1').subscribe(['report', 3], () => {});
   await t.clock.advance(1000);
   const [runs = 0] = costsOf()['query report']!;
   await t.propose('1', 'sell', 5);
   expect(costsOf()['query report']).toEqual([runs + 1, 3 * (runs + 1)]);
-  await t.restart('1', single);
+  await t.restart('1', release);
   await t.run(t.node('1').barrier());
   expect(costsOf()).toEqual({ 'command sell': [1, 5] });
 });

@@ -7,7 +7,8 @@ afterEach(() => shop.cluster.end());
 
 const first = { initial: { stats: {} }, commands: { order() {} }, queries: { fees: (state: object) => state } };
 const withFields = { ...first, initial: { stats: { sold: 0 }, next: 1, optional: undefined } };
-const withRefund = { ...first, commands: { order() {}, refund() {} } };
+const commands = { replicate: 'commands' };
+const withRefund = { ...first, ...commands, commands: { order() {}, refund() {} } };
 
 describe.each([defineStateMachine, defineObjects])('$name', (define) => {
   /** Returns a function that restarts a member with another definition. */
@@ -35,8 +36,8 @@ describe.each([defineStateMachine, defineObjects])('$name', (define) => {
   test.each([false, true])('warns at each start after a rollback, if the new command was used: %s', async (isUsed) => {
     const deploy = await start(withRefund);
     if (isUsed) await refund();
-    await deploy(first);
-    await deploy(first);
+    await deploy({ ...first, ...commands });
+    await deploy({ ...first, ...commands });
     const warning = { level: 'warn', message: expect.stringContaining('the command refund changed the state') };
     expect(shop.logged('command_missing')).toMatchObject(isUsed ? [warning, warning] : []);
   });
@@ -45,7 +46,7 @@ describe.each([defineStateMachine, defineObjects])('$name', (define) => {
     using printed = vi.spyOn(console, 'error').mockImplementation(() => {});
     const deploy = await start(withRefund, { logger: undefined });
     await refund();
-    await deploy(withFields);
+    await deploy({ ...withFields, ...commands });
     expect(printed.mock.calls.join()).toMatch(/\[command_missing\].*\[field_missing\]/);
   });
 });

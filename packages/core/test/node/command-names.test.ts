@@ -9,12 +9,14 @@ let cluster: TestCluster;
 afterEach(() => cluster.end());
 
 /** The options of an application that defines these commands. */
-function app(...names: string[]): Partial<Options> {
+function app(names: string[], replicate?: 'commands'): Partial<Options> {
   const commands = Object.fromEntries(names.map((name) => [name, (state: string[]) => state.push(name)]));
-  return { stateMachine: defineStateMachine({ initial: [] as string[], commands, queries: {} })() as never };
+  return { stateMachine: defineStateMachine({ initial: [] as string[], replicate, commands, queries: {} })() as never };
 }
-const before = (): Partial<Options> => app('add');
-const after = (): Partial<Options> => app('add', 'reset');
+const before = (): Partial<Options> => app(['add']);
+const after = (): Partial<Options> => app(['add', 'reset']);
+const commandsBefore = (): Partial<Options> => app(['add'], 'commands');
+const commandsAfter = (): Partial<Options> => app(['add', 'reset'], 'commands');
 /** Like a member of a release that does not report its commands. */
 const silent = ({ stateMachine }: Partial<Options>): Partial<Options> => ({
   stateMachine: withTraits({ ...stateMachine }, { identity: {} }) as never,
@@ -97,21 +99,21 @@ test('the first call succeeds after all members have restarted together', async 
 });
 
 test('a member refuses to start without a command in its log, unless a snapshot covers it', async () => {
-  await start(after);
+  await start(commandsAfter);
   await propose('1', 'reset');
   vi.spyOn(cluster.member('3').storage, 'createSnapshot').mockRejectedValueOnce(new Error('no final snapshot'));
-  const { node } = await cluster.recreate('3', before());
+  const { node } = await cluster.recreate('3', commandsBefore());
   expect(await outcomeOf(node.start())).toMatch(
     /^RAFT_COMMAND_VERSION: cannot start node 3: .* the command reset, .* start a version that defines reset/,
   );
-  await deploy(['3'], after);
-  await deploy(['3'], before);
+  await deploy(['3'], commandsAfter);
+  await deploy(['3'], commandsBefore);
   expect(await propose('3', 'add')).toBe('done');
   expect(await propose('1', 'reset')).toMatch(lackedBy('node 3'));
 });
 
-async function addOldLearner(): Promise<void> {
-  await cluster.join('4', before());
+async function addOldLearner(options = before()): Promise<void> {
+  await cluster.join('4', options);
   await outcomeOf(cluster.member('1').node.changeMembership({ learners: ['4'], addresses: { 4: '127.0.0.1:7004' } }));
 }
 
@@ -123,18 +125,18 @@ test('a learner blocks a command that it lacks', async () => {
 });
 
 test('a learner that lacks a command in the log stops, and does not block it for the others', async () => {
-  await start(after);
+  await start(commandsAfter);
   await propose('1', 'reset');
   vi.spyOn(cluster.member('1').machine, 'snapshot').mockImplementation(() => {
     throw new Error('the learner has to replay the log');
   });
-  await addOldLearner();
+  await addOldLearner(commandsBefore());
   expect(errors()).toEqual([expect.stringMatching(/node 4 stopped: .* start a version that defines reset/)]);
   expect(await propose('2', 'reset')).toBe('done');
 });
 
 test.each(['1', '3'])('member %s blocks nothing if it does not report its commands', async (old) => {
-  await start((id) => (id === old ? silent(after()) : after()));
+  await start((id) => (id === old ? silent(commandsAfter()) : commandsAfter()));
   for (const id of ['1', '2', '3']) expect(await propose(id, 'reset')).toBe('done');
 });
 

@@ -38,12 +38,27 @@ async function start(define: unknown, run = renew, ids?: string[]) {
   return release;
 }
 
-describe('an alarm that throws', () => {
+const withCommands = (define: unknown) => (definition: object) =>
+  (define as (given: object) => unknown)({ ...definition, replicate: 'commands' });
+
+test.each([defineObjects, defineStateMachine])(
+  'an alarm that throws changes nothing, and runs once the data is repaired: %o',
+  async (define) => {
+    await start(define);
+    await t.clock.advance(2000);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(0), 1]);
+    await t.propose('1', 'repair', 'a');
+    await t.clock.advance(5000);
+    expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(1), undefined]);
+  },
+);
+
+describe('with logged commands, an alarm that throws', () => {
   test.each([
     ['an object', defineObjects],
     ['a single state', defineStateMachine],
   ])('does not repeat its changes to %s, and runs once the data is repaired', async (_, define) => {
-    await start(define);
+    await start(withCommands(define));
     await t.clock.advance(2000);
     await t.run(t.node(t.leader()).transferLeadership());
     await t.clock.advance(1000);
@@ -57,7 +72,7 @@ describe('an alarm that throws', () => {
   test.each([defineObjects, defineStateMachine])(
     'keeps its changes if an earlier release proposes it: %o',
     async (define) => {
-      await start(define);
+      await start(withCommands(define));
       await t.clock.advance(100);
       await expect(t.propose('1', '$alarm', 'a')).rejects.toThrow('toLowerCase');
       expect(await t.readAll('charges', 'a')).toEqual(thrice(2));
@@ -67,7 +82,7 @@ describe('an alarm that throws', () => {
   test('does not block the leader for all of its trial runs together', async () => {
     let [runs, longestStreak] = [0, 0];
     await start(
-      defineStateMachine,
+      withCommands(defineStateMachine),
       (account) => {
         t.clock.stall(40);
         longestStreak = Math.max(longestStreak, ++runs);
@@ -81,7 +96,7 @@ describe('an alarm that throws', () => {
   });
 
   test('is not tried by a new leader before that has applied its log', async () => {
-    const release = await start(defineObjects, renew, ['1']);
+    const release = await start(withCommands(defineObjects), renew, ['1']);
     await t.propose('1', 'repair', 'a');
     await t.run(t.node('1').snapshot());
     await t.restart('1', release, { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 });
@@ -99,7 +114,7 @@ describe('an alarm that throws', () => {
   });
 
   test('after it has dropped a bad record gets to the records with the same deadline', async () => {
-    await start(defineStateMachine, (account) => {
+    await start(withCommands(defineStateMachine), (account) => {
       if (++account.charges <= 3) throw new Error('bad record');
       delete account.renewAt;
     });
@@ -108,7 +123,7 @@ describe('an alarm that throws', () => {
   });
 
   test('after it has moved its deadline runs once per deadline', async () => {
-    await start(defineObjects, (account) => {
+    await start(withCommands(defineObjects), (account) => {
       account.renewAt! += 1000;
       renew(account);
     });
@@ -122,14 +137,16 @@ describe('an alarm that throws', () => {
 
 test.each([defineObjects, defineStateMachine])('an alarm that works is not tried on a copy: %o', async (define) => {
   let runs = 0;
-  await start(define, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
+  await start(withCommands(define), (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
   await t.clock.advance(2500);
   expect(runs).toBe(3);
 });
 
 test('a new leader tries an overdue alarm on a copy only once', async () => {
   let runs = 0;
-  const release = await start(defineObjects, (account) => void (runs++, (account.renewAt! += 1000)), ['1']);
+  const release = await start(withCommands(defineObjects), (account) => void (runs++, (account.renewAt! += 1000)), [
+    '1',
+  ]);
   t.skewAll(9500);
   await t.propose('1', 'repair', 'a');
   await t.restart('1', release);
@@ -271,7 +288,7 @@ test.each([defineObjects, defineStateMachine])(
       account.charges += (account.url ??= new URL('x:y')).pathname.length;
       account.renewAt! += 1000;
     }
-    await start(define, run, ['1']);
+    await start(withCommands(define), run, ['1']);
     await t.clock.advance(2500);
     expect([await t.read('1', 'charges', 'a'), t.errors()]).toEqual([3, []]);
   },

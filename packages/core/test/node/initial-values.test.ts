@@ -77,6 +77,8 @@ describe.each([
   { name: 'defineStateMachine with a version', define: single, more: { version: 1 } },
   { name: 'defineObjects', define: objects, more: {} },
   { name: 'defineObjects with a version', define: objects, more: { version: 1 } },
+  { name: 'defineStateMachine with commands', define: single, more: { replicate: 'commands' } },
+  { name: 'defineObjects with a version and commands', define: objects, more: { version: 1, replicate: 'commands' } },
 ])('$name', ({ define, more }) => {
   const different = (id: NodeId) => define(seats(freeOn(id), more));
   /** After a snapshot, only new objects start from `initial`. */
@@ -90,7 +92,7 @@ describe.each([
     await sell();
     for (const id of ['3', '1']) await run(cluster.member('2').node.transferLeadership(id));
     await cluster.clock.advance(500);
-    expect(await free()).toEqual([4, 4, 49]);
+    expect(await free()).toEqual([4, 4, 'replicate' in more ? 49 : 4]);
     expect(reports().filter((line) => !line.includes('2'))).toEqual(between1And3);
   });
 
@@ -172,7 +174,7 @@ describe('versions', () => {
     create((id) => single(seats(5, { ...held, previous: single(seats(freeOn(id))) })));
     await start('1', '2', '3');
     await sell();
-    expect(await free()).toEqual([4, 4, 49]);
+    expect(await free()).toEqual([4, 4, 4]);
     expect(reports()).toEqual(between1And3);
   });
 

@@ -3,11 +3,15 @@ import { memoryNetwork } from '@raft/transport-memory';
 import { expect, test } from 'vitest';
 import { createNode, defineStateMachine, startNode } from '../../src/index.js';
 
-const counter = defineStateMachine({
-  initial: { n: 0 },
-  commands: { add: (state, by: number) => (state.n += by) },
-  queries: { get: (state) => state.n },
-});
+const counterOf = (replicate?: 'commands') =>
+  defineStateMachine({
+    replicate,
+    initial: { n: 0 },
+    commands: { add: (state, by: number) => (state.n += by) },
+    queries: { get: (state) => state.n },
+  });
+const counter = counterOf();
+const commandCounter = counterOf('commands');
 type Counter = ReturnType<typeof counter>;
 
 const optionsFor = (stateMachine: Counter = counter()) => ({
@@ -57,10 +61,16 @@ test('only one of several nodes that share a state machine starts', async () => 
 });
 
 test('nodes of different groups can share a state machine', async () => {
-  const machine = counter();
+  const machine = commandCounter();
   await using first = await startNode({ ...optionsFor(machine), groupId: 'a' });
   await using second = await startNode({ ...optionsFor(machine), groupId: 'b' });
   expect([await first.propose(['add', 1]), await second.propose(['add', 1])]).toEqual([1, 2]);
+});
+
+test('a state machine that logs rows cannot be shared by groups, because it holds uncommitted writes', async () => {
+  const machine = counter();
+  await using _first = await startNode({ ...optionsFor(machine), groupId: 'a' });
+  await expect(startNode({ ...optionsFor(machine), groupId: 'b' })).rejects.toThrow('in use by another group');
 });
 
 test('a state machine can be reused when a snapshot replaces its state', async () => {
@@ -79,7 +89,7 @@ test('a state machine can be reused when it has applied no command', async () =>
 });
 
 test('a state machine with appliedIndex can be reused', async () => {
-  const inner = counter();
+  const inner = commandCounter();
   let index = 0;
   const options = optionsFor({
     ...inner,
@@ -107,9 +117,9 @@ test('after a start that failed while restoring, the state machine can be reused
 });
 
 test('a state machine cannot be reused while it is still applying for a stopped node', async () => {
-  const options = optionsFor();
+  const options = optionsFor(commandCounter());
   await addAndStop(options, { snapshot: true });
-  const machine = counter();
+  const machine = commandCounter();
   let finish!: () => void;
   const gate = new Promise<void>((resolve) => (finish = resolve));
   let batch: Promise<readonly number[]> | undefined;

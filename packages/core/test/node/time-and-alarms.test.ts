@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { defineObjects, defineStateMachine } from '../../src/index.js';
 import type { Applied, CommandContext, ObjectCommandContext } from '../../src/index.js';
-import { HOLD_MS, startTickets, v0, v1, v2, v2With } from './support/tickets.js';
+import { commandsV1, commandsV2With, HOLD_MS, startTickets, v0, v1, v2, v2With } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
 let t: Tickets;
@@ -351,9 +351,9 @@ describe('behind a wrapper', () => {
 
   test.each(Object.keys(wrappers))('%s, versions, time and alarms work', async (name) => {
     const wrap = (release: () => object) => () => wrappers[name]!(release() as Machine);
-    await start(wrap(v1));
+    await start(wrap(commandsV1));
     await t.propose('1', 'sell', 'a', '1');
-    await t.deploy(wrap(v2With({ automatic: false })));
+    await t.deploy(wrap(commandsV2With({ automatic: false })));
     const until = ((await t.propose('1', 'hold', 'a', '2', 500)) as number) + 500;
     await t.clock.advance(1000);
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@1']));
@@ -386,7 +386,7 @@ describe('behind a wrapper', () => {
   });
 
   test('that renumbers the entries, the node stops instead of guessing the time', async () => {
-    const renumber = (machine = v2()) => ({
+    const renumber = (machine = commandsV2With()()) => ({
       ...machine,
       apply: (entries: Entries) => machine.apply(entries.map((entry) => ({ ...entry, index: 0 }))),
     });
@@ -395,7 +395,7 @@ describe('behind a wrapper', () => {
   });
 
   test('that hides the definition, no command runs', async () => {
-    await start(() => hide(v2()));
+    await start(() => hide(commandsV2With()()));
     await expect(t.propose(t.leader(), 'sell', 'a', '1')).rejects.toThrow('cannot apply commands without a node');
   });
 });

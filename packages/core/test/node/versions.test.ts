@@ -57,12 +57,12 @@ describe('a rolling deploy', () => {
     t = await startTickets(v0);
     await t.propose('1', 'sell', 'a', '1');
     await t.deploy(v1, ['3']);
-    expect(statusOf('3')).toEqual({ active: 0, latest: 1, waitingFor: ['1', '2'], isHeld: false });
+    expect(statusOf('3')).toEqual({ active: 0, latest: 1, waitingFor: ['1', '2'], isHeld: false, replicate: 'rows' });
     await expect(t.propose('3', 'now')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
     await expect(t.read('3', 'migrations')).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
     await t.propose('3', 'reset', 'a');
     await t.deploy(v1, ['1', '2']);
-    expect(statusOf('3')).toEqual({ active: 1, latest: 1, waitingFor: [], isHeld: false });
+    expect(statusOf('3')).toEqual({ active: 1, latest: 1, waitingFor: [], isHeld: false, replicate: 'rows' });
     await expect(t.propose('3', 'reset', 'a')).rejects.toThrow('the command reset no longer exists in version 1');
   });
 
@@ -93,7 +93,7 @@ describe('a rolling deploy', () => {
     await t.propose('1', 'sell', 'a', '1');
     await t.deploy(v1With({ automatic: false }));
     await t.propose('2', 'sell', 'a', '2');
-    expect(statusOf('2')).toEqual({ active: 0, latest: 1, waitingFor: [], isHeld: true });
+    expect(statusOf('2')).toEqual({ active: 0, latest: 1, waitingFor: [], isHeld: true, replicate: 'rows' });
     const follower = t.leader() === '1' ? '2' : '1';
     await (trigger === 'a new command' ? t.propose(follower, 'now') : t.deploy(v1, [follower]));
     await t.propose('2', 'sell', 'a', '3');
@@ -118,7 +118,7 @@ describe('a rolling deploy', () => {
     const previous = defineStateMachine({ initial: {}, commands: {}, queries: {}, digest: () => '' });
     let fee = 0;
     const commands = { charge: (state: { migrations: number }) => (state.migrations = fee++) };
-    t = await startTickets(v1With({ previous, commands }));
+    t = await startTickets(v1With({ previous, replicate: 'commands', commands }));
     await t.propose('1', 'charge');
     await t.clock.advance(30_000);
     expect(t.logged('replicas_differ')).not.toEqual([]);
@@ -452,9 +452,14 @@ describe('a faulty migration', () => {
     expect(t.versions()).toEqual(thrice(2));
   });
 
-  test('loses nothing if it fails only after the switch', async () => {
+  // With rows, the command is rejected. Otherwise it is in the log, and every member stops until it can run it.
+  test.each([
+    ['rows', ['bad@2']],
+    ['commands', ['bad@2', '2@3']],
+  ])('loses nothing if it fails only after the switch, with %s', async (replicate, sold) => {
     let isBroken = false;
     const flaky = v3With({
+      replicate,
       migrate: (old: { sold: string[] }) => ({ seats: isBroken ? rejectBad(old.sold) : old.sold }),
     });
     t = await startTickets(v2, undefined, noSnapshots);
@@ -466,9 +471,9 @@ describe('a faulty migration', () => {
     await expect(t.run(t.node('1').snapshot())).rejects.toThrow('the object "b"');
     await expect(t.propose(t.leader(), 'sell', 'b', '2')).rejects.toThrow('nothing is lost: deploy a release whose');
     await t.clock.advance(3000);
-    for (const id of ['1', '2', '3']) await t.restart(id, v3);
+    for (const id of ['1', '2', '3']) await t.restart(id, v3With({ replicate }));
     expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@3']));
-    expect(await t.readAll('sold', 'b')).toEqual(thrice(['bad@2', '2@3']));
+    expect(await t.readAll('sold', 'b')).toEqual(thrice(sold));
   });
 });
 

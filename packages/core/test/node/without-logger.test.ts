@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { type Shop, shops, startShop } from './support/shop.js';
+import { commandShops, type Shop, shops, startShop } from './support/shop.js';
 
 let shop: Shop;
 afterEach(async () => {
@@ -17,7 +17,7 @@ async function start(broken?: string) {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   let hasStarted = false;
   function machine(fee: () => unknown): object {
-    const inner = shops.defineStateMachine(fee);
+    const inner = (broken === 'apply' ? commandShops : shops).defineStateMachine(fee);
     if (broken === undefined) return inner;
     const method = Reflect.get(inner, broken) as ((...args: unknown[]) => unknown) | undefined;
     return { ...inner, [broken]: (...args: unknown[]) => (hasStarted ? fail() : (method?.apply(inner, args) ?? '')) };

@@ -19,8 +19,7 @@ const times = <T>(length: number, each: (n: number) => T) => Array.from({ length
 async function start(definition = {}, wrap = (inner: StateMachine): object => inner): Promise<void> {
   const release = scripted({ tables, ...definition });
   t = await startTickets(() => wrap((machine = release() as StateMachine)), ['1']);
-  // The first 10 calls run twice, and some of these tests are expensive or count calls.
-  for (let n = 0; n < 10; n++) await write((db) => db.a.set('x', { n: 1 }));
+  await write((db) => db.a.set('x', { n: 1 }));
 }
 
 test.each<[string, (db: Db) => unknown]>([
@@ -218,13 +217,16 @@ describe('a snapshot', () => {
   test.each([
     ['this node uses defineObjects', defineObjects(plain)],
     ['it was written by defineTables', defineStateMachine(plain)],
-    [
-      'it has the table a, which this definition lacks. If this is a rollback, return to the release that added',
-      scripted({ tables: { b: table() } }),
-    ],
   ])('is refused if %s', async (message, release) => {
     await start();
     await expect(t.restart('1', release)).rejects.toThrow(message);
+  });
+
+  test('of logged commands is refused if it has a table that the definition lacks', async () => {
+    await start({ replicate: 'commands' });
+    await expect(t.restart('1', scripted({ replicate: 'commands', tables: { b: table() } }))).rejects.toThrow(
+      'it has the table a, which this definition lacks. If this is a rollback, return to the release that added',
+    );
   });
 
   test.each([defineObjects(plain), defineStateMachine(plain)])('of another API is refused (%#)', async (release) => {

@@ -85,19 +85,22 @@ test('a row that is written during the deploy, and that the new index rejects, k
   expect(t.logged('migration_failed')[0]?.message).toContain('cannot add b["bad"] to the index n');
 });
 
-test('a row that fails only after the switch stops the node, even if the command catches the error', async () => {
+test.each([
+  ['rejects the command', 'rows', 1],
+  ['stops the node', 'commands', 2],
+])('a row that fails only after the switch %s, even if the command catches the error', async (_, replicate, n) => {
   const migrate = (row: Row) => (t.versions()[0] === 2 ? undefined : row);
   await start(first);
   await write((db) => db.b.set('x', { n: 1 }));
-  await t.deploy(next({ migrate: { b: migrate } }));
+  await t.deploy(next({ replicate, migrate: { b: migrate } }));
   function careless(db: Db): void {
     try {
       db.b.get('x').n++;
     } catch {}
   }
   await expect(write(careless)).rejects.toThrow('cannot migrate b["x"] to version 2');
-  await t.deploy(next({}));
-  expect(await read((db) => db.b.get('x').n)).toBe(2);
+  await t.deploy(next({ replicate }));
+  expect(await read((db) => db.b.get('x').n)).toBe(n);
 });
 
 test('a version must repeat the alarm of each table, or end it', () => {
@@ -181,10 +184,10 @@ describe('split', () => {
   });
 });
 
-describe('while a new index is being built', () => {
+describe.each(['rows', 'commands'])('while a new index is being built, with %s', (replicate) => {
   const lowest = (db: Db) => keysOf(db.a.list({ index: 'slow', limit: 2 }));
 
-  /** Resolves just after the switch. Returns the time that each call of `apply` and `query` has taken. */
+  /** Resolves just after the switch. Returns the time that each query, and each `apply` of logged commands, has taken. */
   async function startBuild(mapCall = (call: Row) => call) {
     const durations: number[] = [];
     function timed<T>(call: () => T): T {
@@ -194,12 +197,18 @@ describe('while a new index is being built', () => {
       return result;
     }
     const slow = (row: Row) => (t.clock.stall(5), [-row.n]);
-    const machine = next({ ...held, tables: { a: a.index('slow', slow), b: table() } })() as StateMachine;
-    await start(first);
+    const previous = scripted({ replicate, tables: { a, b: table() } });
+    const machine = next({
+      ...held,
+      previous,
+      replicate,
+      tables: { a: a.index('slow', slow), b: table() },
+    })() as StateMachine;
+    await start(previous);
     await write((db) => Array.from({ length: 200 }, (_, n) => db.a.set(`${n}`, { n })));
     await t.restart('1', () => ({
       ...machine,
-      apply: (entries: never) => timed(() => machine.apply(entries)),
+      ...(replicate === 'commands' && { apply: (entries: never) => timed(() => machine.apply(entries)) }),
       query: (call: never) => timed(() => machine.query(mapCall(call))),
     }));
     await switchTo(2);

@@ -28,7 +28,7 @@ function memberOf(release: object, rows = 5) {
   let now = 0;
   const clock = { now: () => (now += 5), defer: (resume: () => void) => void deferred.push(resume) } as Clock;
   state.hosts.add({ clock, indexFailed: (_: string, message: string) => void problems.push(message) } as never);
-  state.switchTo(1, 'initial');
+  state.switchTo(1, 'initial', 'json');
   const write = (code: (db: Db) => unknown) => state.store.execute('run', script(code).slice(1), 1);
   write((db) => void Array.from({ length: rows }, (_, n) => db.a.set(`k${n}`, { n })));
   /** Returns false if no work is left. */
@@ -52,7 +52,7 @@ function memberOf(release: object, rows = 5) {
     rehearse: (version = 2) => settle(state.rehearse(version, () => false)),
     switchTo(version = 2) {
       migrations = 0;
-      state.switchTo(version, 'migrate');
+      state.switchTo(version, 'migrate', 'json');
     },
     list: () => write((db) => keysOf(db.a.list({ index: 'n', limit: 9999 })).join(' ')),
   };
@@ -146,7 +146,7 @@ test('a rehearsal says nothing about a snapshot that is restored after it', asyn
   await member.rehearse();
   other.write((db) => db.a.set('x', { n: -9 }));
   async function* snapshot() {
-    yield new TextEncoder().encode('\0["\\u0000versioned snapshot, format 1",1,0]\n');
+    yield new TextEncoder().encode('\0["\\u0000versioned snapshot, format 2",1,0,"json"]\n');
     yield* other.state.store.snapshot();
   }
   other.state.hosts.clear();

@@ -12,7 +12,7 @@ const SIGNS = { up: 1, down: -1 };
 
 test(`an index that is built under writes, emptied and refilled matches a model (seed ${seed})`, async () => {
   const commands = { put: (db: Row, key: string, n: number) => void (n < 0 ? db.a.delete(key) : db.a.set(key, { n })) };
-  const first = defineTables({ version: 1, tables: { a: table() }, commands, queries: {} });
+  const first = defineTables({ version: 1, replicate: 'commands', tables: { a: table() }, commands, queries: {} });
   const a = table<Row>()
     .index('up', (row: Row) => [row.n])
     .index('down', (row: Row) => [-row.n]);
@@ -20,6 +20,7 @@ test(`an index that is built under writes, emptied and refilled matches a model 
   const machine = defineTables({
     version: 2,
     previous: first,
+    replicate: 'commands',
     tables: { a },
     commands,
     queries,

@@ -2,15 +2,15 @@ import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { createNode, defineObjects, defineStateMachine, startNode } from '../../../src/index.js';
-import { type Shop, shopDefinition, shops, startShop } from '../support/shop.js';
+import { type Shop, shopDefinition, commandShops, startCommandShop } from '../support/shop.js';
 import { tappedStorage } from '../support/tapped-storage.js';
 
 let shop: Shop;
 afterEach(() => shop?.cluster.end());
 
-describe.each(Object.entries(shops))('%s', (_, machine) => {
+describe.each(Object.entries(commandShops))('%s', (_, machine) => {
   test('a clean restart runs no command again, and compacts the log', async () => {
-    shop = await startShop({ ids: ['1'], machine, retainedEntries: 0 });
+    shop = await startCommandShop({ ids: ['1'], machine, retainedEntries: 0 });
     await shop.order();
     const { appliedIndex } = shop.node('1').status();
     shop.fees[1] = 2;
@@ -24,7 +24,7 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
   test.each([0, 10_000])(
     'an empty member gets the current state each time (retainedEntries %i)',
     async (retainedEntries) => {
-      shop = await startShop({ machine, retainedEntries });
+      shop = await startCommandShop({ machine, retainedEntries });
       for (const expected of [[1], [1, 1], [1, 1, 1]]) {
         await shop.order();
         shop.fees[3] = 2;
@@ -36,7 +36,7 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
   );
 
   test('an empty member gets the results of calls that it makes immediately', async () => {
-    shop = await startShop({ machine, quiesce: false });
+    shop = await startCommandShop({ machine, quiesce: false });
     await shop.order();
     // Hold the snapshot back until the command could have been applied.
     const until = shop.clock.now() + 2000;
@@ -49,7 +49,7 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
   });
 
   test('a member that stopped before the others does not run the commands that it missed', async () => {
-    shop = await startShop({ machine });
+    shop = await startCommandShop({ machine });
     await shop.order();
     await shop.node('3').stop();
     await shop.order();
@@ -67,7 +67,7 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
     ['configure', 0],
   ])('takes no snapshot if %s set both thresholds to %i', async (how, never) => {
     const disabled = { snapshotThresholdEntries: never, snapshotThresholdBytes: never };
-    shop = await startShop({ machine, retainedEntries: 0, ...(how === 'options' && disabled) });
+    shop = await startCommandShop({ machine, retainedEntries: 0, ...(how === 'options' && disabled) });
     if (how === 'configure') for (const { node } of shop.cluster.members) node.configure(disabled);
     await shop.order();
     await shop.restart('3', 'wiped');
@@ -77,7 +77,7 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
   });
 
   test('falls back to the log with a warning if the state cannot be encoded', async () => {
-    shop = await startShop({ machine });
+    shop = await startCommandShop({ machine });
     shop.fees[1] = new Date(0);
     await shop.order();
     await shop.restart('3', 'wiped');
@@ -94,7 +94,10 @@ describe.each(Object.entries(shops))('%s', (_, machine) => {
 
 test.each([defineStateMachine, defineObjects])('$name names a field that was added to initial', async (define) => {
   let definition: object = { initial: {}, commands: { order() {} }, queries: {} };
-  shop = await startShop({ ids: ['1'], machine: () => (define as (given: object) => () => object)(definition)() });
+  shop = await startCommandShop({
+    ids: ['1'],
+    machine: () => (define as (given: object) => () => object)(definition)(),
+  });
   await shop.order();
   definition = shopDefinition(() => 1);
   await shop.restart('1');
@@ -102,7 +105,7 @@ test.each([defineStateMachine, defineObjects])('$name names a field that was add
 });
 
 test('one failed snapshot does not make a member replay the log when it is wiped again', async () => {
-  shop = await startShop();
+  shop = await startCommandShop();
   await shop.order();
   vi.spyOn(shop.cluster.member('1').machine, 'snapshot').mockImplementationOnce(() => {
     throw new Error('a temporary failure');
@@ -117,7 +120,10 @@ test('one failed snapshot does not make a member replay the log when it is wiped
 
 test('stops after 10 s if the snapshot hangs', async () => {
   const snapshot = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) });
-  shop = await startShop({ ids: ['1'], machine: (fee) => ({ ...shops.defineStateMachine(fee), snapshot }) });
+  shop = await startCommandShop({
+    ids: ['1'],
+    machine: (fee) => ({ ...commandShops.defineStateMachine(fee), snapshot }),
+  });
   await shop.order();
   await shop.run(shop.node('1').stop());
   expect(shop.logged('snapshot_failed')).toMatchObject([{ message: expect.stringContaining('longer than 10 s') }]);
@@ -128,10 +134,10 @@ test('stops after 10 s if the snapshot hangs', async () => {
 
 test('does not store the state of an unfinished batch, which would be applied twice', async () => {
   let hangs = false;
-  shop = await startShop({
+  shop = await startCommandShop({
     ids: ['1'],
     machine(fee) {
-      const inner = shops.defineStateMachine(fee);
+      const inner = commandShops.defineStateMachine(fee);
       return {
         ...inner,
         apply: (entries: never) => (hangs ? new Promise(() => void inner.apply(entries)) : inner.apply(entries)),
@@ -147,7 +153,7 @@ test('does not store the state of an unfinished batch, which would be applied tw
 });
 
 test('many groups write a few final snapshots at a time, and all stop within the limit', async () => {
-  shop = await startShop({ ids: ['1'] });
+  shop = await startCommandShop({ ids: ['1'] });
   const { clock, cluster } = shop;
   // A disk that needs one second per snapshot.
   let busyUntil = 0;
@@ -165,7 +171,7 @@ test('many groups write a few final snapshots at a time, and all stop within the
       clock,
       transport: cluster.transport('1'),
       storage: { ...inner, createSnapshot },
-      stateMachine: shops.defineStateMachine(() => 1),
+      stateMachine: commandShops.defineStateMachine(() => 1),
     });
   });
   await shop.run(Promise.all(nodes.map((node) => node.start().then(() => node.propose(['order'])))));
@@ -176,7 +182,7 @@ test('many groups write a few final snapshots at a time, and all stop within the
 });
 
 test('takes no final snapshot in memory', async () => {
-  shop = await startShop({ ids: ['1'], storage: memoryStorage() });
+  shop = await startCommandShop({ ids: ['1'], storage: memoryStorage() });
   await shop.order();
   await shop.node('1').stop();
   expect(shop.node('1').status().snapshotIndex).toBe(0);
@@ -192,7 +198,7 @@ test('members apply the last command in their logs if the whole cluster stops ri
         bootstrap,
         transport,
         storage: tappedStorage(),
-        stateMachine: shops.defineStateMachine(() => 1),
+        stateMachine: commandShops.defineStateMachine(() => 1),
       }),
     ),
   );
@@ -211,7 +217,7 @@ test('a successor that is stopped during its election applies the committed comm
   const gates = new Map<string, Promise<void>>();
   const nodes = await Promise.all(
     ['1', '2', '3'].map((id) => {
-      const inner = shops.defineStateMachine(() => 1);
+      const inner = commandShops.defineStateMachine(() => 1);
       const apply = async (entries: never) => (await gates.get(id), inner.apply(entries));
       return startNode({
         id,

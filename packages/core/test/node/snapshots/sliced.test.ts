@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import type { StateMachine } from '../../../src/index.js';
 import { watch } from '../support/outcome.js';
-import { type Shop, shops, startShop } from '../support/shop.js';
+import { type Shop, commandShops, startShop } from '../support/shop.js';
 
 let shop: Shop;
 let isEncoding = false;
@@ -17,7 +17,7 @@ async function start(wrap = (inner: Machine): object => inner, otherWorkMs = 5) 
   shop = await startShop({
     autoCheck: false,
     quiesce: false,
-    machine: (fee) => wrap(shops.defineStateMachine(fee)),
+    machine: (fee) => wrap(commandShops.defineStateMachine(fee)),
   });
   const { clock } = shop;
   const defer = clock.defer.bind(clock);

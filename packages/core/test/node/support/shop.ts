@@ -18,6 +18,12 @@ export const shops = {
   defineObjects: (fee: () => unknown) => defineObjects(shopDefinition(fee))(),
 };
 
+/** Every member runs the command with its own fee, so the states can differ. */
+export const commandShops = {
+  defineStateMachine: (fee: () => unknown) => defineStateMachine({ ...shopDefinition(fee), replicate: 'commands' })(),
+  defineObjects: (fee: () => unknown) => defineObjects({ ...shopDefinition(fee), replicate: 'commands' })(),
+};
+
 interface ShopOptions extends Partial<Options> {
   readonly ids?: readonly string[];
   readonly machine?: (fee: () => unknown, id: string) => object;
@@ -67,5 +73,8 @@ export async function startShop({
     },
   };
 }
+
+export const startCommandShop = (options?: ShopOptions): Promise<Shop> =>
+  startShop({ machine: commandShops.defineStateMachine, ...options });
 
 export type Shop = Awaited<ReturnType<typeof startShop>>;

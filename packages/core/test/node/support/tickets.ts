@@ -11,14 +11,17 @@ export const EPOCH = 1_800_000_000_000;
 const shows: Record<string, string[]> = {};
 
 /** Each version marks the seats that it sells. */
-export const v0 = defineStateMachine({
-  initial: { shows },
-  commands: {
-    sell: (state, show: string, seat: string) => (state.shows[show] ??= []).push(`${seat}@0`),
-    reset: (state, show: string) => void (state.shows[show] = []),
-  },
-  queries: { sold: (state, show: string) => state.shows[show] ?? [] },
-});
+export const v0With = (own: object = {}) =>
+  defineStateMachine({
+    initial: { shows },
+    commands: {
+      sell: (state, show: string, seat: string) => (state.shows[show] ??= []).push(`${seat}@0`),
+      reset: (state, show: string) => void (state.shows[show] = []),
+    },
+    queries: { sold: (state, show: string) => state.shows[show] ?? [] },
+    ...own,
+  });
+export const v0 = v0With();
 
 export const v1With = (own: object = {}) =>
   defineStateMachine({
@@ -78,6 +81,11 @@ export const v3With = (own: object = {}, alarm: object = { alarm: undefined }) =
     ...own,
   });
 export const v3 = v3With();
+
+/** The same versions with `replicate: 'commands'`. */
+const commands = { replicate: 'commands' };
+export const commandsV1 = v1With({ ...commands, previous: v0With(commands) });
+export const commandsV2With = (own: object = {}) => v2With({ ...commands, previous: commandsV1, ...own });
 
 type Release = () => object;
 type Call = [name: string, ...args: unknown[]];
