@@ -7,8 +7,8 @@ import { failuresOf } from './harness/report.mjs';
 /** @typedef {import('./workers/large-state-member.mjs').Commands} Commands */
 
 export const description = `Measures a large state in joinCluster, with three processes, directories and default election timeouts.
-defineStateMachine keeps all records in one object, defineObjects has an object for each, and defineTables has a row for each,
-with two indexes and replicate: 'rows'.
+defineStateMachine keeps all records in one value, and logs commands. defineObjects has an object for each, and defineTables has
+a row for each, with two indexes.
 
 Every process proposes commands steadily. The leader takes a snapshot, streams a backup and runs a check. A fourth process
 then joins, is killed, and restarts. Each of its starts lasts until it has completed a write. The longest block of an event
@@ -21,7 +21,7 @@ export const flags = {
   against: againstWithoutControlFlag,
   machines: someOf(['defineStateMachine', 'defineObjects', 'defineTables'], 'state machines'),
   records: count(300_000, 'records of about 80 bytes'),
-  commands: toggle("tables log commands, instead of using replicate: 'rows'"),
+  commands: toggle('tables log commands, instead of rows'),
   rate: count(60, 'commands per second in total'),
 };
 

@@ -22,6 +22,7 @@ export const description = `Measures node.propose and linearizable node.read wit
 
 The callers run in the leader's or a follower's process, and the CPU time is the total of all three. A record has 256
 bytes. The state machine "bytes" stores them without decoding, and the others store an object with that much JSON.
+defineStateMachine keeps all records in one value, so it logs commands. defineTables logs rows, and defineObjects has its build's default.
 hashicorp/raft stores bytes, with BoltDB and its largest batches. It has only writes on the leader.
 The clusters alternate, and ratios are computed per round. For a first look, use --rounds 1 --seconds 1 --warm-up 1.`;
 

@@ -6,7 +6,7 @@ import { kill, startWorker } from './harness/processes.mjs';
 /** @typedef {import('./workers/restart-node.mjs').Commands} Commands */
 
 export const description = `Measures how long one node with large tables takes to stop and to restart, until its first list.
-The table has two indexes and replicate: 'rows', the node has file storage, and each command updates a random row.
+The table has two indexes, the node has file storage, and each command updates a random row.
 
 The node is killed right after a snapshot, just before an early snapshot is due, and just before the default threshold.
 A replay gets as long as the last one only if the application has set a threshold, which limits or turns off early snapshots.
@@ -15,7 +15,7 @@ After each replay, the node also stops cleanly, which takes a snapshot unless th
 export const flags = {
   against: againstWithoutControlFlag,
   records: count(1_000_000, 'rows of about 80 bytes'),
-  commands: toggle("tables log commands, instead of using replicate: 'rows'"),
+  commands: toggle('tables log commands, instead of rows'),
 };
 
 /** The bytes of a snapshot that allow one more command before the next snapshot (docs/library/snapshots.md). */

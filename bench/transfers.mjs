@@ -4,18 +4,17 @@ import { readArchive, startArchiver } from './harness/archive.mjs';
 import { againstWithoutControlFlag, checkoutsOf, pairedRatios, rotated } from './harness/compare.mjs';
 import { count, counts, positive, someOf, toggle, UsageError } from './harness/flags.mjs';
 import { requirePostgres, startPostgres } from './harness/postgres.mjs';
-import { freeAddresses, importFrom, kill, root, startWorker } from './harness/processes.mjs';
+import { freeAddresses, kill, root, startWorker } from './harness/processes.mjs';
 import { failuresOf, median, medianAndRange } from './harness/report.mjs';
 import { warmUp, warmUpFlags } from './harness/warm-up.mjs';
-import { defineBank } from './workers/bank.mjs';
 
 /** @typedef {import('./harness/flags.mjs').Values<typeof flags>} Values */
 /** @typedef {import('./workers/transfers-load.mjs').Commands} Commands */
 /** @typedef {{ target: object, cpuMicros?: () => Promise<number>, term?: () => Promise<number>, stop(): Promise<void> }} Servers */
 
 export const description = `Measures durable transfers between random accounts, from one client process. Each build runs defineTables on three
-processes with file storage and default options, and is called through connect(). A system with "rows" in its name uses
-replicate: 'rows', and the others log commands. PostgreSQL is a primary that waits for one
+processes with file storage and default options, and is called through connect(). A system with "rows" in its name logs
+rows, and the others log commands. PostgreSQL is a primary that waits for one
 of two standbys. It gets one call of a stored function per transfer, on up to 50 connections.
 
 The ratio compares each system with this build: another build in the same mode, and anything else with the first system.
@@ -49,8 +48,10 @@ export async function run(values, directory) {
   const systems = [];
   for (const [name, checkout] of checkoutsOf(values.against, directory, { control: false })) {
     if (values.replicate.includes('commands'))
-      systems.push(await startLoad(name, await startCluster(checkout, directory, { work }), values));
-    if (!values.replicate.includes('rows') || (name !== 'this' && !(await supportsRows(checkout)))) continue;
+      systems.push(
+        await startLoad(name, await startCluster(checkout, directory, { work, replicate: 'commands' }), values),
+      );
+    if (!values.replicate.includes('rows')) continue;
     const cluster = await startCluster(checkout, directory, { work, replicate: 'rows' });
     systems.push(await startLoad(name === 'this' ? 'rows' : `${name}, rows`, cluster, values));
   }
@@ -146,18 +147,6 @@ async function checkArchive(archiver, acknowledged) {
     gaps: causes.gap?.count ?? 0,
     'peak RSS of the archiver, MiB': peakMiB,
   };
-}
-
-/** @param {string} checkout */
-async function supportsRows(checkout) {
-  const core = await importFrom('@raft/core', checkout);
-  try {
-    defineBank(core, { replicate: 'rows' });
-    return true;
-  } catch (error) {
-    console.error(`measuring ${checkout} without rows: ${String(error)}`);
-    return false;
-  }
 }
 
 /**

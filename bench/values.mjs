@@ -12,13 +12,14 @@ JSON.stringify for the same records in the same process.
   counter     adds 1 to a number
   objects     adds 1 to a number in one of 10,000 objects
   array       changes one record in an array
-  dictionary  changes one record in an object without a prototype
+  dictionary  changes one record in an object
+  bare        changes one record in an object from Object.create(null)
   map         changes one record in a Map, with structuredCodec()
   custom      changes one record in an array, with v8.serialize as the codec`;
 
 export const flags = {
   against: againstFlag,
-  shapes: someOf(['counter', 'objects', 'array', 'dictionary', 'map', 'custom'], 'shapes of the state'),
+  shapes: someOf(['counter', 'objects', 'array', 'dictionary', 'bare', 'map', 'custom'], 'shapes of the state'),
   records: counts([1000], 'numbers of records of 100 bytes'),
   callers: counts([1, 64], 'numbers of concurrent callers'),
   rounds: count(5, 'measurements of each build'),

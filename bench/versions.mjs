@@ -17,10 +17,10 @@ const settleMs = 2000;
 
 export const description = `Measures versions, time and alarms, with three processes, file storage and default timeouts.
 
-  deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state (split). A leader
+  deploy      a rolling deploy under steady writes, from plain objects (migrate) and from one state that logs commands (split). A leader
               transfers leadership before it stops, which does not count as an election. A start lasts until the
               member has caught up, and is compared with a restart of the old release.
-  add-field   a rolling deploy whose migrate adds a field to a table with two indexes and replicate: 'rows'. Half of the
+  add-field   a rolling deploy whose migrate adds a field to a table with two indexes. Half of the
               steady writes change an indexed field. The others check with an index that a name is unique, and fail
               if the result is wrong.
   alarms      an idle cluster with a pending alarm per object, next to one with plain objects, both without automatic

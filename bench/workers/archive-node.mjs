@@ -16,7 +16,6 @@ const users = defineUsers(core, false);
 const usersWithPlans = core.defineTables({
   version: 2,
   previous: users,
-  replicate: 'rows',
   tables: { users: /** @type {typeof core.table<object>} */ (core.table)() },
   migrate: { users: (user) => ({ ...user, plan: 'free' }) },
   commands: {},

@@ -1,6 +1,6 @@
 // The state machine of the transfers benchmark.
 
-/** @typedef {{ replicate?: 'rows', work?: number }} BankOptions `work` is the extra CPU time of a transfer, in milliseconds. */
+/** @typedef {{ replicate: 'rows' | 'commands', work?: number }} BankOptions `work` is the extra CPU time of a transfer, in milliseconds. */
 
 /** @type {(ms: number) => void} */
 function compute(ms) {
@@ -16,13 +16,12 @@ function compute(ms) {
  * @param {typeof import('@raft/core')} core
  * @param {BankOptions} options
  */
-export function defineBank({ defineTables, table }, { replicate, work = 0 } = {}) {
+export function defineBank({ defineTables, table }, { replicate, work = 0 }) {
   /** @type {import('@raft/core').Table<{ balance: number }>} */
   const accounts = table();
   return defineTables({
     version: 1,
-    // Earlier releases reject the field.
-    ...(replicate && { replicate }),
+    replicate,
     tables: { accounts },
     commands: {
       open(db, /** @type {number} */ from, /** @type {number} */ to, /** @type {number} */ balance) {

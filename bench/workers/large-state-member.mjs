@@ -21,6 +21,7 @@ const workloads = {
     /** @type {Record<string, object>} */
     const users = {};
     const stateMachine = core.defineStateMachine({
+      replicate: 'commands',
       initial: { visits: 0, users },
       commands: {
         add(state, /** @type {number} */ from, /** @type {number} */ to) {

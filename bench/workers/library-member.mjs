@@ -61,6 +61,8 @@ const machines = {
   },
   async defineStateMachine() {
     const orders = defineStateMachine({
+      // One value with all records is too large to copy for each command.
+      replicate: 'commands',
       initial: { orders: /** @type {Record<string, Order>} */ (Object.create(null)) },
       commands: {
         put: (state, /** @type {string} */ key, /** @type {Order} */ order) => void (state.orders[key] = order),
@@ -73,7 +75,11 @@ const machines = {
   async defineObjects() {
     const orders = defineObjects({
       initial: { order: /** @type {Order | null} */ (null) },
-      commands: { put: (state, /** @type {Order} */ order) => void (state.order = order) },
+      // A write that changes nothing is not logged, which would flatter objects here.
+      commands: {
+        put: (state, /** @type {Order} */ order) =>
+          void (state.order = { ...order, total: (state.order?.total ?? 0) + 1 }),
+      },
       queries: { get: (state) => state.order },
     });
     const node = await startNode({ ...options, stateMachine: orders() });
@@ -82,6 +88,8 @@ const machines = {
   async defineTables() {
     const orders = defineTables({
       version: 1,
+      // This is not the default in every build.
+      replicate: 'rows',
       tables: { orders: table() },
       commands: {
         put(db, /** @type {string} */ key, /** @type {Order} */ order) {

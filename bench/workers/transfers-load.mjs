@@ -17,7 +17,7 @@ async function openCluster() {
   /** @type {typeof import('@raft/service')} */
   const { connect } = await importFrom('@raft/service', checkout);
   const { tcpConnector } = await importFrom('@raft/transport-tcp', checkout);
-  const stateMachine = defineBank(await importFrom('@raft/core', checkout));
+  const stateMachine = defineBank(await importFrom('@raft/core', checkout), { replicate: 'rows' });
   const client = connect({ peers, connector: tcpConnector(), stateMachine });
   const patient = { timeoutMs: 60_000 };
   for (let from = 0; from < accounts; from += 1000)

@@ -12,8 +12,7 @@ export function defineUsers({ defineTables, table }, logsCommands) {
   const users = table();
   return defineTables({
     version: 1,
-    // Earlier releases reject the field.
-    ...(!logsCommands && { replicate: /** @type {const} */ ('rows') }),
+    replicate: logsCommands ? 'commands' : 'rows',
     tables: { users: users.index('byName', ({ name }) => [name]).index('byBalance', ({ balance }) => [balance]) },
     commands: {
       add(db, /** @type {number} */ from, /** @type {number} */ to) {

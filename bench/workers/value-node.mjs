@@ -38,8 +38,8 @@ const shapes = {
   counter: () => defineStateMachine(counter),
   objects: () => defineObjects(counter),
   array: () => defineUsers(users, (all, at) => all[at]),
-  dictionary: () =>
-    defineUsers(Object.setPrototypeOf(Object.fromEntries(byId()), null), (all, at) => all[`user-${at}`]),
+  dictionary: () => defineUsers(Object.fromEntries(byId()), (all, at) => all[`user-${at}`]),
+  bare: () => defineUsers(Object.setPrototypeOf(Object.fromEntries(byId()), null), (all, at) => all[`user-${at}`]),
   map: () => defineUsers(new Map(byId()), (all, at) => all.get(`user-${at}`), structuredCodec()),
   custom: () => defineUsers(users, (all, at) => all[at], { encode: serialize, decode: deserialize }),
 };
@@ -87,7 +87,8 @@ const commands = {
     return measure(seconds, batch, callers);
   },
   /** @param {number} seconds */
-  stringify: (seconds) => measure(seconds, (runs) => Array.from({ length: runs }, () => JSON.stringify(users).length), 1),
+  stringify: (seconds) =>
+    measure(seconds, (runs) => Array.from({ length: runs }, () => JSON.stringify(users).length), 1),
 };
 
 serve(commands);

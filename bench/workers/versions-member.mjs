@@ -58,6 +58,7 @@ const timed = {
 const accounts = {};
 const allAccounts = () =>
   defineStateMachine({
+    replicate: 'commands',
     initial: { accounts },
     commands: {
       open: (state, /** @type {string} */ key, /** @type {string} */ name, /** @type {number} */ expiresAt) =>
@@ -98,7 +99,6 @@ const userCommands = (defaults) => ({
 
 const users = defineTables({
   version: 1,
-  replicate: 'rows',
   tables: userTables(),
   commands: userCommands({}),
   queries: {},
@@ -121,7 +121,6 @@ const machines = {
     defineTables({
       version: 2,
       previous: users,
-      replicate: 'rows',
       tables: userTables(),
       migrate: { users: (user) => ({ ...user, plan: 'free' }) },
       commands: userCommands({ plan: 'free' }),

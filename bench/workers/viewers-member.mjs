@@ -33,6 +33,7 @@ function block() {
 const events = table();
 const shop = defineTables({
   version: 1,
+  // This is not the default in every build.
   replicate: 'rows',
   tables: { events },
   commands: {

@@ -25,3 +25,13 @@ test('the library benchmark builds and runs hashicorp/raft', options, async ({ s
   ]);
   expect(results.at(-1)).toMatchObject({ build: 'hashicorp/raft', load: 'writes/s, 4 callers, leader' });
 });
+
+test('the values benchmark runs commands on each shape', options, async () => {
+  const results = await runBenchmark('values', '--rounds 1 --seconds 0.05 --records 10 --callers 2'.split(' '));
+  expect(results).toMatchObject(
+    ['counter', 'objects', 'array', 'dictionary', 'bare', 'map', 'custom'].map((shape) => ({
+      shape,
+      this: expect.any(Number),
+    })),
+  );
+});
