@@ -202,7 +202,7 @@ test('a deletion removes an object that logged commands have left on other membe
   const t = await start(previous, ids, { autoCheck: false });
   // The leader applies a command first.
   const first = t.leader();
-  await expect(t.change(() => runs++ === 0 && JSON.parse('{'))).rejects.toThrow();
+  await expect(t.change(() => runs++ === 0 && JSON.parse('{'))).rejects.toThrow('JSON');
   await t.deploy(defineObjects({ ...common, version: 2, previous }));
   await t.lead(first);
   expect(await t.run(t.node(first).propose(['$delete', 'key']))).toBe(false);

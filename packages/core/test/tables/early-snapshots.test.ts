@@ -23,6 +23,7 @@ test.each(['commands', 'rows'])('restored tables above 1 MiB take early snapshot
 test('a large object, whose snapshot could block, takes none while the version with tables is held', async () => {
   const previous = defineObjects({
     version: 1,
+    replicate: 'commands',
     initial: { text: '' },
     commands: { fill: (state) => void (state.text = text.repeat(2000)), write() {} },
     queries: {},
