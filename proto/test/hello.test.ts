@@ -9,6 +9,7 @@ import {
   PROTOCOL_VERSION,
   raftV1,
 } from '../src/index.js';
+import { RELEASE } from '../src/internal.js';
 import { corrupted, text, unexpectedError } from './arbitraries.js';
 
 const identities = fc.array(fc.record({ groupId: text, clusterUuid: text, storeId: text, hasLog: fc.boolean() }), {
@@ -46,7 +47,7 @@ describe('a hello', () => {
   test('round-trips with the current protocol version', () => {
     fc.assert(
       fc.property(hello, (sent) => {
-        expect(decodeHello(encodeHello(sent))).toEqual({ ...sent, version: PROTOCOL_VERSION });
+        expect(decodeHello(encodeHello(sent))).toEqual({ ...sent, version: PROTOCOL_VERSION, release: RELEASE });
       }),
     );
   });
@@ -55,6 +56,7 @@ describe('a hello', () => {
     const bytes = raftV1.Hello.encode({ version: 7, kind: raftV1.Hello.Kind.KIND_PEER, nodeId: '3' }).finish();
     expect(decodeHello(bytes)).toEqual({
       version: 7,
+      release: 0,
       kind: 'peer',
       clusterId: '',
       nodeId: '3',
@@ -81,7 +83,7 @@ describe('a hello', () => {
 test('a hello reply round-trips', () => {
   fc.assert(
     fc.property(reply, (sent) => {
-      expect(decodeHelloReply(encodeHelloReply(sent))).toEqual(sent);
+      expect(decodeHelloReply(encodeHelloReply(sent))).toEqual({ ...sent, release: RELEASE });
     }),
   );
 });

@@ -27,6 +27,7 @@ function statusOf(id: string, voters: readonly string[], changes: Partial<KvStat
     diskFull: false,
     healthy: true,
     removed: false,
+    awaitsReadmission: false,
     ...changes,
   };
 }
@@ -48,6 +49,16 @@ test.each([
   const voters = Array.from({ length: count }, (_, at) => String(at + 1));
   const outcome = await wait(['inside:1'], async (address) => statusOf(idOf(address), voters));
   expect(outcome).toEqual({ exitCode: 0, output: `all members are ready; ${text}\n` });
+});
+
+test('fails without waiting if a member is too old for a rolling upgrade', async () => {
+  const outcome = await wait(['inside:1'], async (address) =>
+    statusOf(idOf(address), three, idOf(address) === '2' ? { awaitsReadmission: undefined } : {}),
+  );
+  expect(outcome).toEqual({
+    exitCode: 1,
+    output: 'not ready:\n  node 2 is too old for a rolling upgrade; stop all members, and upgrade them together\n',
+  });
 });
 
 test("reads the leader's status after the other members' statuses, and uses that one", async () => {

@@ -30,11 +30,13 @@ export async function waitForMembers(
     const { unready, baseline } = unreadyMembers(statuses, earlier);
     const leader = leaderOf(statuses);
     if (unready.length === 0 && leader !== undefined) return ready(leader, options);
+    // Waiting does not upgrade a member.
+    if (unready.some(({ reason }) => reason === 'too_old')) return notReady(unready, 'not ready', options);
     const leftMs = deadline - performance.now();
     if (leftMs <= 0)
       return notReady(
         unready.map((one) => poller.explain(one)),
-        timeoutMs,
+        `not ready after ${timeoutMs / 1000} s`,
         options,
       );
     earlier = baseline;
@@ -53,8 +55,8 @@ function ready({ id, membership }: KvStatus, options: Pick<CommonOptions, 'outpu
   return result(options, `all members are ready; ${text}\n`, json);
 }
 
-function notReady(unready: UnreadyMember[], timeoutMs: number, options: Pick<CommonOptions, 'output'>): Result {
-  const lines = [`not ready after ${timeoutMs / 1000} s:`, ...unready.map(({ message }) => `  ${oneLine(message)}`)];
+function notReady(unready: readonly UnreadyMember[], heading: string, options: Pick<CommonOptions, 'output'>): Result {
+  const lines = [`${heading}:`, ...unready.map(({ message }) => `  ${oneLine(message)}`)];
   const json = { ready: false, unready: unready.map((one) => ({ id: null, ...one })) };
   return result(options, `${lines.join('\n')}\n`, json, exitCodes.failed);
 }

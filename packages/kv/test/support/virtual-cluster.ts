@@ -17,6 +17,8 @@ export interface TestClient {
   onSend: (request: kvV1.Request) => void;
   /** Responses to the requests that this selects are lost. */
   losesResponse: (request: kvV1.Request) => boolean;
+  /** Replaces the fields of a response. */
+  rewrite?: (response: kvV1.Response) => kvV1.Response.$Properties;
   /** The requests that this selects are refused with `refusal`, by default as by a full store. */
   isRefused: (request: kvV1.Request) => boolean;
   refusal: { code: string; message: string };
@@ -100,6 +102,7 @@ export async function virtualCluster(
           result.onSend(decoded);
           if (result.isRefused(decoded)) return kvV1.Response.encode({ error: result.refusal }).finish();
           const response = await request(payload, requestOptions);
+          if (result.rewrite) return kvV1.Response.encode(result.rewrite(kvV1.Response.decode(response))).finish();
           if (kvV1.Response.decode(response).error || !result.losesResponse(decoded)) return response;
           throw new ChannelError('RAFT_CHANNEL_LOST', 'the response was lost', 'maybe');
         };

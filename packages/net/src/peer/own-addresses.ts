@@ -25,7 +25,7 @@ export class OwnAddresses {
     this.list();
   }
 
-  /** The most likely address comes first, because peers of earlier releases try only that one. */
+  /** The most likely address comes first. */
   list(): Address[] {
     const first = advertised(this.#advertise(), this.#listening());
     return [...new Set([first, ...this.#known])].filter((address) => address !== '');
