@@ -57,8 +57,8 @@ export class ConfigurationLog {
 }
 
 /**
- * Repairs an entry from a leader of an earlier release. Such a leader omits the fields that it does not support, and the
- * records of a removed voter in C(old,new). If it finishes a newer leader's change, it leaves those records in C(new).
+ * Completes an entry of an old log. Its leader may have omitted the cluster UUID, the command version, or the records of a
+ * removed voter in C(old,new), and may have left those records in C(new).
  */
 function repaired(before: Configuration, next: Configuration): Configuration {
   const clusterUuid = next.clusterUuid ?? before.clusterUuid;

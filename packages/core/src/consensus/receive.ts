@@ -8,7 +8,7 @@ import { detectShortTimeout } from './extensions/mixed-heartbeats.js';
 import { memberReturned } from './extensions/quiescence.js';
 import { detectFormerLeader } from './extensions/slow-runs.js';
 import { recordVerification } from './extensions/unverified-stores.js';
-import { isEarlyPoll, isLateProbeResponse, receiveEarlyPoll, wakeForMessage } from './extensions/wake-up.js';
+import { isEarlyPoll, isLateProbeResponse, wakeForMessage } from './extensions/wake-up.js';
 import { receiveReadIndex, receiveReadIndexResponse } from './read-index.js';
 import { receiveAppendEntries, receiveAppendEntriesResponse } from './replication.js';
 import { receiveInstallSnapshot, receiveInstallSnapshotResponse } from './snapshot.js';
@@ -66,7 +66,7 @@ function dispatch(state: RaftState, message: Message): void {
 function screenMessage(state: RaftState, message: Message): 'done' | 'continue' {
   if (message.to !== state.id || message.from === state.id || isFromOtherCluster(state, message)) return 'done';
   if (message.type === 'requestVote' && isEarlyPoll(state, message)) {
-    receiveEarlyPoll(state, message);
+    receiveRequestVote(state, message);
     return 'done';
   }
   if (isLateProbeResponse(state, message)) return 'done';

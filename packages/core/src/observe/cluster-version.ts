@@ -42,7 +42,7 @@ export function clusterVersion(
   return { ...common, waitingFor, isHeld, ...(error !== undefined && { error }) };
 }
 
-/** Returns the row counts of the member that has applied the most. A member of an earlier release reports none. */
+/** Returns the row counts of the member that has applied the most. */
 export function clusterTables(memberIds: readonly NodeId[], statuses: readonly Report[]): NodeStatus['tables'] {
   const reports = statuses.filter(({ id, tables }) => tables !== undefined && memberIds.includes(id));
   return reports.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]?.tables;

@@ -1,7 +1,7 @@
 import { isObject } from '../serializer/objects.js';
 
 // In a definition with a `version`, the `code` of a thrown error reaches remote callers as `error.cause.code`. Other
-// definitions must not send it: encoded results are replicated, and members of earlier releases would omit it.
+// definitions must not send it: encoded results are part of the state, and a replay of a stored log must reproduce them.
 
 const KEPT = Symbol.for('raft.keptCode');
 

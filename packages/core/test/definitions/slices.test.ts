@@ -69,8 +69,8 @@ test('rejects a state that could not be parsed as one string', () => {
 
 function valuesOf(state: unknown) {
   let text = '';
-  const hasDuplicates = finish(describeValues(state, (line) => (text += line)));
-  return { text, hasDuplicates };
+  finish(describeValues(state, (line) => (text += line)));
+  return { text };
 }
 
 test(`the values of two states are equal if only their sharing differs (seed ${seed})`, () => {
@@ -79,7 +79,6 @@ test(`the values of two states are equal if only their sharing differs (seed ${s
     expect(valuesOf([a, b, a]).text === valuesOf([a, b, b]).text).toBe(sliced(a).equals(sliced(b)));
   });
   fc.assert(property, { seed, numRuns: 500 });
-  expect([valuesOf([[1], [2]]).hasDuplicates, valuesOf([[1], [1]]).hasDuplicates]).toEqual([false, true]);
 });
 
 test('the values tell cycles apart, and sharing does not multiply the work', () => {

@@ -87,9 +87,8 @@ export class VoteHandover {
     return { state, isDraining, leaves, willLeave: this.#leaves && isDraining, mayReturn: this.#mayReturn, isUrgent };
   }
 
-  /** Records the leader's permission to stop, unless this instance was draining: earlier releases grant it too soon. */
-  permit(request: Report, { members }: Pick<Roster, 'members'>): void {
-    if (request.isDraining) return;
+  /** Records the leader's permission to stop. */
+  permit({ members }: Pick<Roster, 'members'>): void {
     this.#isRemoved ||= !members.some(({ id }) => id === this.#context.id);
     // The last voter gets permission as soon as the other members are down, but one of them may be restarting.
     this.#mayStop ||= !this.#isDirectoryNeeded() || members.length === 1;

@@ -40,8 +40,8 @@ export class Warnings {
     // A survivor of an earlier cluster joins the later one without help.
     const earlier = self.lastIndex < other.lastIndex ? self : other;
     if (!earlier.hasDirectory && earlier.leaderAddress === '') return;
-    // A cluster also joins its successor automatically, so delay the warning. Joining fails only if the cluster runs an
-    // earlier release or cannot reach the successor.
+    // A cluster also joins its successor automatically, so delay the warning. Joining fails only if the cluster cannot
+    // reach the successor.
     if (isSuccessor(self, other) || isSuccessor(other, self)) {
       if (this.#relative?.uuid !== clusterUuid) this.#relative = { uuid: clusterUuid, since: clock.now() };
       if (clock.now() - this.#relative.since < timing.deadMs) return;

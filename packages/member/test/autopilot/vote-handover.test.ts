@@ -68,8 +68,7 @@ function leave(storage: Partial<Context>, latest: Roles, committed = latest) {
   );
   void handover.end({ leave: true, timeoutMs: 10_000 });
   return {
-    permitWithMembers: (...ids: string[]) =>
-      handover.permit({ isDraining: false } as never, { members: ids.map((id) => ({ id })) as never }),
+    permitWithMembers: (...ids: string[]) => handover.permit({ members: ids.map((id) => ({ id })) as never }),
     loggedAt(now: number, leaderAddress?: string): string[] {
       handover.step(leaderAddress, leaderAddress === undefined ? 0 : now, now);
       return logged;

@@ -89,7 +89,7 @@ export class HistoryGuard {
   }
 
   /**
-   * Returns the log index of a session. Older servers use the bare index as the id. To support rolling upgrades, such
+   * Returns the log index of a session. A server without a history id issues the bare index as the id, so such
    * an id is accepted unless it is known to belong to another client. Throws {@link SessionExpiredError} and
    * {@link NotLeaderError}.
    */

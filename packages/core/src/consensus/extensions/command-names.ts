@@ -8,7 +8,7 @@ import type { Follower, Leader, RaftState } from '../state.js';
 // a rollback. The names are an opaque string here.
 //
 // A follower adds its names to its responses while its record differs, so the log itself is the acknowledgment, and the
-// write path normally carries nothing. A member without a record, such as one of an earlier release, blocks no command.
+// write path normally carries nothing. A member without a record blocks no command.
 
 const recordOf = ({ commandNames }: Configuration, id: NodeId): string => commandNames?.[id] ?? '';
 
@@ -67,7 +67,7 @@ export function withReportedNames(state: Leader, configuration: Configuration): 
 /**
  * Whether the records may be about to change, so that a command should wait. `isBlocked` means that they would reject
  * it: after all members have restarted with a new command, each needs a moment to say so. The wait is limited, because
- * a leader of an earlier release records nothing.
+ * a member that is down never says so.
  */
 export function awaitsCommandNames(state: RaftState, isBlocked: boolean): boolean {
   const { follower, leader, log, now, options } = state;

@@ -27,7 +27,7 @@ export function isIrreplaceable(state: RaftState): boolean {
  * Called at startup. A node that did not vote for itself in its current term waits for an election timeout:
  *
  * - If it has never been elected, a cluster that has grown from its lost disk gets another chance to reach it.
- * - If it was a follower, a leader that removed itself may rely on its promise, which earlier releases did not store.
+ * - If it was a follower, a leader that removed itself may rely on its promise, which an old hard state does not record.
  *
  * Neither applies to a node that cannot have peers. A stored promise delays the campaign in any case (`electionAt`).
  */

@@ -29,7 +29,7 @@ export function verifyOwnStore(state: RaftState, hasUniqueId: boolean): void {
   if (isFounder || hasUniqueId) state.verifiedStores.set(state.id, state.options.storeId);
 }
 
-/** The field with which a response admits that its store is not verified. Earlier releases never send it. */
+/** The field with which a response admits that its store is not verified. */
 export function ownVerification(state: RaftState): { readonly unverified: true } | undefined {
   const { configuration, id, options, verifiedStores } = state;
   const verified = configuration.stores[id] || verifiedStores.get(id);

@@ -50,9 +50,7 @@ export function isSupportedByAll(version: number, { memberVersions }: VersionSta
 
 function causesOf(version: number, { leaderId, memberVersions }: VersionStatus): string[] {
   if (memberVersions === undefined) {
-    return [
-      `the leader, node ${leaderId}, has not said which members support it; upgrade it if it runs an earlier release`,
-    ];
+    return [`the leader, node ${leaderId}, has not said yet which members support it`];
   }
   const causes: string[] = [];
   for (const [id, supported] of memberVersions) {

@@ -12,7 +12,7 @@ export interface Attachment {
   save(from?: LogIndex): StreamedBytes | undefined;
   /**
    * Called before `restore` if the snapshot has an attachment. The bytes may belong to an earlier state, because
-   * earlier releases copy them from the snapshot that they restored to those that they take.
+   * an old snapshot may have inherited them from the snapshot that its node had restored.
    */
   offer(bytes: Uint8Array): void;
   /** Returns the size of such data inside a stream that `snapshot` wrote. May stop reading early. */

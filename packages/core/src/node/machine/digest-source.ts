@@ -20,8 +20,6 @@ export type LimitedSource = (limit: PauseLimit) => DigestSource;
 /** A hash of the state's values that ignores which objects are shared. */
 export interface ValueDigest {
   readonly hash: string;
-  /** Whether a state with equal values could have another ordinary digest. */
-  readonly isAmbiguous: boolean;
 }
 
 /** Describes the state at the time of the call. Resolves with undefined if only a custom codec can read the state. */

@@ -120,7 +120,7 @@ export class Leases {
     const { history: known, options } = this.#dispatcher;
     const { ttlMs, lock } = grant;
     const body = { ...grant, owner: this.label };
-    // Permits have a separate request, which an older server refuses. It would ignore a new field.
+    // Permits have a separate request, because they belong to a later command version.
     const encode = protoRequest(permits === 1 ? { grantLease: body } : { grantPermit: { ...body, permits } });
     const request = {
       type: 'grantLease',

@@ -44,8 +44,7 @@ export function chooseCluster({ self, discovered, responses, failed }: Candidate
   // A cluster's lookups may not list this instance yet. They still return mostly the same addresses.
   const isSimilar = 2 * common > discovered.length || ((hasMajority || listsSelf) && 2 * common > theirs.size);
   const isMutual = isSimilar || (listsSelf && isListed);
-  // Earlier releases report neither their last index nor their addresses.
-  if (isMutual || member.lastIndex === 0) return { member, isCertain: true };
+  if (isMutual) return { member, isCertain: true };
   return isListed || listsSelf ? { member, isCertain: false } : undefined;
 }
 

@@ -46,9 +46,6 @@ export class AutoDigests {
     const resolve = (digest: Digest): void => {
       this.error = undefined;
       this.#failures = 0;
-      // A leader that cannot compare values would report a difference in sharing as a difference of the state.
-      if (withValues === undefined && digest.values?.isAmbiguous === true)
-        return caller.reject(new InvalidArgumentError('its state can be compared once the leader is upgraded'));
       caller.resolve({ ...digest, restMs: budget.restMs });
     };
     const reject = (error: unknown): void => {
@@ -57,15 +54,10 @@ export class AutoDigests {
         this.#skip(started.index, `the state is too large: its digest takes more than ${MAX_DIGEST_MS / 1000} s`);
       caller.reject(error);
     };
-    digests.arm(
-      { marker, withValues: withValues ?? true },
-      caller.options,
-      { ...caller, resolve, reject },
-      (index, compute) => {
-        started = { index, at: options.clock.now() };
-        return this.#measure(compute, withValues === true);
-      },
-    );
+    digests.arm({ marker, withValues }, caller.options, { ...caller, resolve, reject }, (index, compute) => {
+      started = { index, at: options.clock.now() };
+      return this.#measure(compute, withValues);
+    });
   }
 
   async #measure(compute: Compute, isSecondRound: boolean): Promise<Digest> {
