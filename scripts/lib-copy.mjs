@@ -32,7 +32,7 @@ function copy(folder, lib) {
       // Examples in doc comments need the name that an application imports, not a relative path.
       .replaceAll(/^( *\* import .* from ')@raft\//gm, '$1raft-for-typescript/')
       .replaceAll(
-        /(['"])(@raft\/[a-z-]+)(\/[a-z-]+)?\1/g,
+        /(['"])(@raft\/[a-z-]+)(\/[a-z/-]+)?\1/g,
         (_, quote, to, entry = '') => quote + importPathOf(to, entry, file, lib) + quote,
       )
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, '');

@@ -1,8 +1,9 @@
 // Runs built-in scenarios or script files and prints their events: pnpm scenario NAME|FILE …
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { readTextFile } from '@raft/cli';
-import { ScenarioPlayer, scenarioPurpose } from '@raft/testkit';
+import { readTextFile } from '@raft/cli/internal';
+import { ScenarioPlayer } from '@raft/testkit';
+import { scenarioPurpose } from '@raft/testkit/internal';
 
 const folder = fileURLToPath(new URL('../packages/testkit/scenarios/', import.meta.url));
 const known = readdirSync(folder).map((file) => file.replace(/\.txt$/, ''));

@@ -1,16 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { DecodeError, kvV1, raftV1 } from '../src/index.js';
 import {
-  DecodeError,
   decodeCalls,
   decodeReplies,
   encodeCalls,
   encodeReplies,
   encodeReplyHead,
-  kvV1,
-  raftV1,
   type EncodedReply,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { bytes, corrupted, integer, text, unexpectedError } from './arbitraries.js';
 
 const call = fc.oneof(

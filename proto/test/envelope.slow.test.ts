@@ -2,7 +2,8 @@ import type { AppendEntries, Entry, Message } from '@raft/core';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isLong } from '../../tests/support/tier.js';
-import { DecodeError, decodeEnvelope, encodeEnvelope, PROTOCOL_VERSION, raftV1 } from '../src/index.js';
+import { DecodeError, decodeEnvelope, encodeEnvelope, raftV1 } from '../src/index.js';
+import { PROTOCOL_VERSION } from '../src/internal.js';
 import { corrupted, integer, message, text, unexpectedError } from './arbitraries.js';
 
 const append = (fields: Partial<AppendEntries> = {}): AppendEntries => ({

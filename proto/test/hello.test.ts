@@ -1,15 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { DecodeError, raftV1 } from '../src/index.js';
 import {
-  DecodeError,
   decodeHello,
   decodeHelloReply,
   encodeHello,
   encodeHelloReply,
   PROTOCOL_VERSION,
-  raftV1,
-} from '../src/index.js';
-import { RELEASE } from '../src/internal.js';
+  RELEASE,
+} from '../src/internal.js';
 import { corrupted, text, unexpectedError } from './arbitraries.js';
 
 const identities = fc.array(fc.record({ groupId: text, clusterUuid: text, storeId: text, hasLog: fc.boolean() }), {

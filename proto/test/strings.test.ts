@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, kvV1 } from '../src/index.js';
+import { kvV1 } from '../src/index.js';
+import { decodeMessage } from '../src/internal.js';
 
 // protobufjs has a different encoder for each of these lengths.
 describe.for([0, 40, 128])('a string with %i more characters', (length) => {

@@ -26,7 +26,7 @@ export const modules = new Map(
     .toSorted((a, b) => rankOf(a.manifest.name) - rankOf(b.manifest.name))
     .flatMap(({ folder, manifest }) =>
       Object.entries(manifest.exports ?? {}).flatMap(([subpath, { '@raft/source': source }]) =>
-        source === undefined || subpath === './internal' || !manifest.name.startsWith('@raft/')
+        source === undefined || subpath.startsWith('./internal') || !manifest.name.startsWith('@raft/')
           ? []
           : [/** @type {const} */ ([join(folder, source), posix.join(manifest.name, subpath)])],
       ),

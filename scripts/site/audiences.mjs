@@ -7,7 +7,6 @@ import { parseSync } from 'oxc-parser';
 export const applications = 'For applications';
 const drivers = 'For custom drivers of the Raft core';
 const components = 'For storage backends and transports';
-const shared = 'Shared by the Raft packages';
 
 /** In the order of the API reference. */
 export const audiences = [
@@ -17,14 +16,12 @@ export const audiences = [
   components,
   drivers,
   'For test tools',
-  shared,
 ];
 
 /** @param {string} module */
 function audienceOfModule(module) {
   if (module === '@raft/core/consensus') return drivers;
-  if (module === '@raft/net' || module === '@raft/proto') return components;
-  return /^@raft\/(cli|net|proto|storage-common)\b/.test(module) ? shared : applications;
+  return /^@raft\/(net|proto|storage-common)$/.test(module) ? components : applications;
 }
 
 /**

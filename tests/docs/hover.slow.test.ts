@@ -3,9 +3,8 @@ import ts from 'typescript-6';
 import { expect, it } from 'vitest';
 import { root } from '../repo/files.js';
 
-// The name after `/*text*/` needs a description, `/*example*/` also an example, and `/*internal*/` a warning.
+// The name after `/*text*/` needs a description, and the name after `/*example*/` also an example.
 const source = `
-import * as core from '@raft/core';
 import { createNode, defineTables, startNode, table } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { connect } from '@raft/service';
@@ -48,8 +47,6 @@ await cluster.app./*example*/read(['all']);
 cluster.app./*example*/subscribe(['all'], () => {});
 await cluster.kv./*text*/get('key');
 await cluster.kv./*text*/set('key', 'value');
-[core./*internal*/BusyMap, core./*internal*/checkSettings, core./*internal*/crc32, core./*internal*/isBulk];
-[core./*internal*/messageBytes, core./*internal*/onAbort, core./*internal*/warnOfMisspeltOptions];
 `;
 
 it('an editor shows a description for the common calls and options', () => {
@@ -74,7 +71,6 @@ it('an editor shows a description for the common calls and options', () => {
   const lacking = [...source.matchAll(/[\w.]*\/\*(\w+)\*\/\w+/g)].filter(({ 0: name, 1: needed, index }) => {
     const { documentation, tags = [] } = service.getQuickInfoAtPosition(file, index + name.length - 1) ?? {};
     const text = ts.displayPartsToString(documentation).replaceAll(/\{@link[^}]*\}/g, '');
-    if (needed === 'internal') return !text.includes('not meant for applications');
     return text.split(' ').length < 6 || (needed === 'example' && !tags.some((tag) => tag.name === 'example'));
   });
   expect(lacking.map(([name]) => name)).toEqual([]);

@@ -1,6 +1,5 @@
 #!/usr/bin/env node
-import { progressOn } from '@raft/cli';
-import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne } from '@raft/cli/internal';
+import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne, progressOn } from '@raft/cli/internal';
 import { runClient } from './cli.js';
 import type { ProgramContext } from './cli.js';
 

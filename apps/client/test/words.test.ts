@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import { expect, it } from 'vitest';
 import { splitWords } from '../src/prompt/words.js';
 

@@ -1,4 +1,4 @@
-import { scenarioPurpose } from '@raft/testkit';
+import { scenarioPurpose } from '@raft/testkit/internal';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PageData } from './data.js';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { scenarioPurpose } from '@raft/testkit';
+import { scenarioPurpose } from '@raft/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { actionsFor, groupsIn, customScript } from '../src/playground/actions.js';
 import { lessons } from '../src/playground/lessons.js';

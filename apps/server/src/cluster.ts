@@ -1,8 +1,13 @@
 #!/usr/bin/env node
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeUnknownVariables, OutputError } from '@raft/cli';
-import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne } from '@raft/cli/internal';
+import {
+  describeUnknownVariables,
+  escapeControls,
+  escapedOutputTo,
+  exitOnSignalsAsPidOne,
+  OutputError,
+} from '@raft/cli/internal';
 import type { CommandLine } from '@raft/cli/internal';
 import { ClusterError } from './cluster/cluster-error.js';
 import { supervisedCommand } from './cluster/node-process.js';

@@ -1,9 +1,9 @@
 import { RaftError } from '@raft/core';
-import type { OutputError } from '@raft/cli';
+import type { OutputError } from '@raft/cli/internal';
 import { oneLine } from '@raft/cli/internal';
 import { withStartCommand } from './flags/start-command.js';
 
-export { UsageError } from '@raft/cli';
+export { UsageError } from '@raft/cli/internal';
 
 /** Returns one line for stderr: `program: message`, or the JSON that raft-client prints too. */
 export function describeError(error: Error, exitCode: number, program: string, asJson: boolean): string {

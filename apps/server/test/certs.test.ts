@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openTlsFiles } from '@raft/cli';
+import { openTlsFiles } from '@raft/cli/internal';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { makeCertificates } from '../src/certs/make.js';

@@ -1,8 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { variables } from '@raft/cli';
-import { flagsOf } from '@raft/cli/internal';
+import { flagsOf, variables } from '@raft/cli/internal';
 import { program as clusterProgram, readClusterOptions } from '../src/cluster/options.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions } from '../src/node/options.js';

@@ -3,7 +3,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { encodeConfiguration, EntryType } from '@raft/core';
+import { EntryType } from '@raft/core';
+import { encodeConfiguration } from '@raft/core/consensus';
 import type { Entry, Storage, StorageInspector } from '@raft/core';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';
 import { levelDatabase, levelStorage } from '@raft/storage-level';

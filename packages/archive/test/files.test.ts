@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { crc32 } from '@raft/core';
+import { crc32 } from '@raft/core/internal';
 import { describe, expect, test } from 'vitest';
 import { failWith, replaceCall } from '../../../tests/support/file-faults.js';
 import { archive, archiveStatus, readChanges } from '../src/index.js';

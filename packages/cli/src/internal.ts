@@ -1,10 +1,10 @@
-/**
- * Command-line parsing for raft-server, raft-cluster and raft-client. This is the only entry point that imports yargs,
- * which the apps bundle.
- *
- * @internal
- */
-export { describeDuplicate, parsePeer, splitList } from '@raft/net/internal';
+/** @internal Shared by raft-server, raft-cluster and raft-client, which bundle it with yargs. */
+export { describeDuplicate, openFileBudget, parsePeer, splitList } from '@raft/net/internal';
+export { isToken } from '@raft/proto/internal';
+export { readCertificates, readKey } from './certificates/pem.js';
+export { commandFor, startCommand } from './command.js';
+export type { Start } from './command.js';
+export { escapeControls, oneLine } from './escape.js';
 export { checkName, parseAddress } from './flags/addresses.js';
 export { CommandLine, wantsJson } from './flags/command-line.js';
 export type { Environment } from './flags/command-line.js';
@@ -29,12 +29,22 @@ export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';
 export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
 export { formatDuration, parseDuration, parseDurationRange, parseSize } from './flags/units.js';
-export { readCertificates, readKey } from './certificates/pem.js';
-export { startCommand } from './command.js';
+export { nearest } from './nearest.js';
+export { openTlsFiles } from './open-tls-files.js';
+export { escapedOutputTo, OutputError, outputTo } from './output.js';
+export type { Output } from './output.js';
 export { exitOnSignalsAsPidOne, forceExit } from './pid-one.js';
-export { hasMisspelledVariable } from './variables.js';
-export { escapeControls, oneLine } from './escape.js';
-export { escapedOutputTo } from './output.js';
-export { invalidVariables, requireUtf8 } from './utf8-arguments.js';
+export { progressOn, showWait } from './progress.js';
+export type { Progress, ProgressOutput } from './progress.js';
+export { describeOpenFile, parseSecrets } from './secret-files.js';
 export { shellQuote } from './shell-quote.js';
+export { plainValue } from './spellings.js';
 export { TextFileDecoder } from './text-decoder.js';
+export { readTextFile } from './text-file.js';
+export type { TextFile } from './text-file.js';
+export type { TlsFiles, TlsFilesOptions } from './tls-files.js';
+export { readTlsFlags } from './tls-flags.js';
+export type { NamedFile, TlsFileNames, TlsFlag } from './tls-flags.js';
+export { UsageError } from './usage-error.js';
+export { invalidVariables, requireUtf8 } from './utf8-arguments.js';
+export { describeUnknownVariables, hasMisspelledVariable, variables } from './variables.js';

@@ -1,5 +1,4 @@
-import { UsageError } from '@raft/cli';
-import { choice, completionsOf, integer, parseCommandLine, text, toggle } from '@raft/cli/internal';
+import { choice, completionsOf, integer, parseCommandLine, text, toggle, UsageError } from '@raft/cli/internal';
 import type { Environment, Program } from '@raft/cli/internal';
 import { describe, expect, it } from 'vitest';
 

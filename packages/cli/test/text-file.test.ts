@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { parseSecrets, readTextFile } from '../src/index.js';
+import { parseSecrets, readTextFile } from '../src/internal.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-text-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeOpenFile, openTlsFiles, readTlsFlags } from '@raft/cli';
-import type { TlsFileNames } from '@raft/cli';
+import { describeOpenFile, openTlsFiles, readTlsFlags } from '@raft/cli/internal';
+import type { TlsFileNames } from '@raft/cli/internal';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { makeAuthority } from '../../../tests/support/certificates.js';
 import type { Certificate } from '../../../tests/support/certificates.js';

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import { isToken } from '@raft/proto';
+import { isToken } from '@raft/proto/internal';
 import type { ClientRole, Grant, Tokens } from '@raft/service';
 import { findToken, hashToken } from '@raft/service/internal';
 

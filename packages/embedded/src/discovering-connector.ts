@@ -1,6 +1,6 @@
-import { ChannelError, onAbort } from '@raft/core';
+import { ChannelError } from '@raft/core';
 import type { Address, Channel, Connector, RequestOptions, Timer } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { onAbort, realTime } from '@raft/core/internal';
 import type { Discover } from '@raft/net';
 import { createDiscovery } from '@raft/net/internal';
 import type { SeedingConnector } from '@raft/service/internal';

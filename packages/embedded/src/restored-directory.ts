@@ -1,4 +1,5 @@
-import { decodeConfiguration, StorageError } from '@raft/core';
+import { StorageError } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import type { Storage } from '@raft/core';
 import { inspectFileStorage } from '@raft/storage-file';
 import { localAddress } from './local-connector.js';

@@ -1,5 +1,6 @@
 import type { Address, NodeId } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { protoRequest } from '@raft/service/internal';
 import { type EtcdContext, numericId } from './context.js';
 import { Code, EtcdError, etcdError } from './errors.js';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { defaultLimits, encodeSet, KvStateMachine, type KvStateMachineOptions } from '@raft/kv';
+import { encodeSet, KvStateMachine, type KvStateMachineOptions } from '@raft/kv';
 import type { StoreQuery, StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
+import { defaultLimits } from '../../kv/src/limits.js';
 import type { EtcdContext } from '../src/context.js';
 import { kvService } from '../src/kv/methods.js';
 import { LargeJobs } from '../src/large-jobs.js';

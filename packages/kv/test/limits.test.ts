@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { describe, expect, it } from 'vitest';
-import { defaultLimits, encodeCompareAndSet, encodeDelete, encodeSet, kvService } from '../src/index.js';
+import { encodeCompareAndSet, encodeDelete, encodeSet, kvService } from '../src/index.js';
+import { defaultLimits } from '../src/limits.js';
 import { protoRequest } from '@raft/service/internal';
 import { ask, FakeNode, requestOf } from './support/node.js';
 

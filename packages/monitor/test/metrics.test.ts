@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { createNode, defineStateMachine, startNode } from '@raft/core';
 import { instrumentsOf } from '@raft/core/internal';
 import type { StateMachine } from '@raft/core';
+import type { InternalProposeOptions } from '@raft/core/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -47,7 +48,9 @@ afterAll(async () => {
 
 test('reports an overload', async () => {
   expect(text).toContain('\nraft_overloaded 0\n');
-  await expect(node.propose(new Uint8Array(1) as never, { waitedMs: 5000 })).rejects.toThrow('overloaded');
+  await expect(node.propose(new Uint8Array(1) as never, { waitedMs: 5000 } as InternalProposeOptions)).rejects.toThrow(
+    'overloaded',
+  );
   expect(await metrics.render([], { version: '1.2.3' })).toContain('\nraft_overloaded 1\n');
 });
 

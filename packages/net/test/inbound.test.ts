@@ -1,5 +1,5 @@
 import { systemClock } from '@raft/core';
-import { PROTOCOL_VERSION } from '@raft/proto';
+import { PROTOCOL_VERSION } from '@raft/proto/internal';
 import { expect, test, vi } from 'vitest';
 import type { ThrottledLog } from '../src/log/throttled-log.js';
 import { InboundConnections } from '../src/server/inbound.js';

@@ -2,7 +2,7 @@ import { silent, systemClock } from '@raft/core';
 import type { Message } from '@raft/core';
 import { expect, test } from 'vitest';
 import { decodeEnvelope } from '@raft/proto';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 import { throttledLog } from '../src/log/throttled-log.js';
 import { EnvelopeQueue } from '../src/peer/envelope-queue.js';
 import { inLanes } from '../src/peer/lanes.js';

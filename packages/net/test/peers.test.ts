@@ -1,6 +1,6 @@
 import type { Message } from '@raft/core';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 import { decodeEnvelope } from '@raft/proto';
 import { type VirtualClock, virtualClock } from '../../../tests/support/virtual-clock.js';
 import { throttledLog } from '../src/log/throttled-log.js';

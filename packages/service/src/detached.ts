@@ -1,4 +1,4 @@
-import { allocatePooled } from '@raft/proto/wire';
+import { allocatePooled } from '@raft/proto/internal';
 
 /**
  * Returns bytes that are safe to retain. A received message is a view of a larger receive buffer, so a small view is

@@ -1,4 +1,4 @@
-import { onAbort } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 
 /** A controller that also aborts when any of its sources does, with the same reason. Call `unlink` after use. */
 export class LinkedController {

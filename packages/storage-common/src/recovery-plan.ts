@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '@raft/core';
+import { EntryType, InvalidArgumentError, StorageError } from '@raft/core';
+import { encodeRecoveryEntry } from '@raft/core/internal';
 import type { Entry, GroupId, HardState, RecoverOptions, RecoverPlan, StorageProblem, StoreIdentity } from '@raft/core';
 import type { StoredState } from './consistency.js';
 

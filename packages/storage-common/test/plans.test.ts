@@ -1,4 +1,5 @@
-import { decodeConfiguration, EntryType } from '@raft/core';
+import { EntryType } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { chooseRepair, hardStateAfterLoss, planRecovery } from '../src/internal.js';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
+import { InvalidArgumentError, StorageError } from '@raft/core';
 import type {
   Entry,
   LogBatch,
@@ -13,7 +13,7 @@ import type {
   StorageIdentity,
   Timer,
 } from '@raft/core';
-import { guard, guardLogger, logFailure, realTime } from '@raft/core/internal';
+import { guard, guardLogger, logFailure, realTime, warnOfMisspeltOptions } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { copyMarkerName } from '@raft/storage-common/internal';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
+import { InvalidArgumentError, StorageError } from '@raft/core';
 import type {
   Entry,
   GroupId,
@@ -15,7 +15,7 @@ import type {
   Storage,
   StorageIdentity,
 } from '@raft/core';
-import { bindContext, guard, guardLogger, logFailure } from '@raft/core/internal';
+import { bindContext, guard, guardLogger, logFailure, warnOfMisspeltOptions } from '@raft/core/internal';
 import { checkIdentity, copyMarkerName, MarkedAsCopyError, syncDirectory } from '@raft/storage-common/internal';
 import { deleteGroup } from './compact/delete-group.js';
 import type { Database, DatabaseOptions } from './database.js';

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { beforeEach, describe, test } from 'vitest';
-import { decodeConfiguration } from '@raft/core';
+import { decodeConfiguration } from '@raft/core/consensus';
 import type { StorageInspector } from '@raft/core';
 import { inspectLevelStorage, levelDatabase, levelStorage } from '@raft/storage-level';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';

@@ -1,4 +1,5 @@
-import { EntryType, InvalidArgumentError, StorageError, warnOfMisspeltOptions } from '@raft/core';
+import { EntryType, InvalidArgumentError, StorageError } from '@raft/core';
+import { warnOfMisspeltOptions } from '@raft/core/internal';
 import type {
   Entry,
   HardState,

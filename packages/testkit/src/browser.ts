@@ -16,17 +16,15 @@ export { checkSequential } from './checker/sequential.js';
 export type { PlacedOperation, Write } from './checker/sequential.js';
 export { checkExactlyOnce } from './checker/exactly-once.js';
 export type { NamedCommand } from './checker/exactly-once.js';
-export { describeOperation, readHistory, writeHistory } from './checker/history.js';
+export { readHistory, writeHistory } from './checker/history.js';
 export type { Operation } from './checker/history.js';
 
 // Scenario scripts, which drive the Raft core one line at a time.
-export { runScenario, ScenarioError, scenarioPurpose } from './scenario/run.js';
+export { runScenario, ScenarioError } from './scenario/run.js';
 export type { ScenarioStep } from './scenario/run.js';
 export { ScenarioPlayer } from './scenario/player.js';
 export type { PlayedStep } from './scenario/player.js';
-export { viewEntry } from './scenario/view.js';
 export type { ClusterView, EntryView, NodeView, ReadView } from './scenario/view.js';
 export type { ClusterEvent } from './scenario/cluster.js';
 export type { ScenarioEvent } from './scenario/commands.js';
 export type { Envelope } from './scenario/network.js';
-export { kindOf } from './scenario/node.js';

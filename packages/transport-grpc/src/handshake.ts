@@ -1,14 +1,8 @@
 import { Metadata } from '@grpc/grpc-js';
 import { InvalidArgumentError } from '@raft/core';
-import {
-  DecodeError,
-  decodeHello,
-  decodeHelloReply,
-  encodeHello,
-  encodeHelloReply,
-  PROTOCOL_VERSION,
-} from '@raft/proto';
-import type { Hello, HelloReply } from '@raft/proto';
+import { DecodeError } from '@raft/proto';
+import { decodeHello, decodeHelloReply, encodeHello, encodeHelloReply, PROTOCOL_VERSION } from '@raft/proto/internal';
+import type { Hello, HelloReply } from '@raft/proto/internal';
 import { authorization, bearerToken } from '@raft/net/internal';
 import type { VersionedHello } from '@raft/net/internal';
 import { asBuffer } from './bytes.js';

@@ -2,7 +2,7 @@ import { status as Status } from '@grpc/grpc-js';
 import type { NodeId } from '@raft/core';
 import type { ClientContext, Inbound, InboundConnections, TlsIdentity } from '@raft/net/internal';
 import { DecodeError } from '@raft/proto';
-import type { Hello, HelloReply } from '@raft/proto';
+import type { Hello, HelloReply } from '@raft/proto/internal';
 import type { AcceptedConnection } from './accepted-connection.js';
 import { readMessages } from './direct-messages.js';
 import { helloFrom, replyMetadata } from './handshake.js';

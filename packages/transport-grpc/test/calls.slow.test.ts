@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import type { Call } from '@raft/core';
-import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
+import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto/internal';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';

@@ -4,9 +4,8 @@ import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 
 import { connect as connectSocket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
-import { encodeCalls } from '@raft/proto';
-import { parseAddress } from '@raft/net';
-import { checksPerTimeout } from '@raft/net/internal';
+import { encodeCalls } from '@raft/proto/internal';
+import { checksPerTimeout, parseAddress } from '@raft/net/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';

@@ -1,7 +1,7 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { ChannelError } from '@raft/core';
 import { encodeEnvelope, raftV1 } from '@raft/proto';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 import { describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';

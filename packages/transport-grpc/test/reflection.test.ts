@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';
-import { fileDescriptors } from '@raft/proto/descriptors';
+import { fileDescriptors } from '@raft/proto/internal/descriptors';
 import protobuf from 'protobufjs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../../../tests/support/until.js';

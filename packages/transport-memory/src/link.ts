@@ -1,4 +1,4 @@
-import { messageBytes } from '@raft/core';
+import { messageBytes } from '@raft/core/internal';
 import type { Clock, Message, Random, Timer } from '@raft/core';
 import type { Faults } from './faults.js';
 

@@ -1,6 +1,6 @@
-import { InvalidArgumentError, messageBytes, TransportError } from '@raft/core';
+import { InvalidArgumentError, TransportError } from '@raft/core';
 import type { Address, CallHandler, GroupId, NodeId, Receiver, Transport } from '@raft/core';
-import { guard, guardLogger, logFailure } from '@raft/core/internal';
+import { guard, guardLogger, logFailure, messageBytes } from '@raft/core/internal';
 import { createConnector } from './channel.js';
 import type { Endpoint, Hub } from './hub.js';
 import { createLink } from './link.js';

@@ -1,10 +1,9 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { parseAddress } from '@raft/net';
-import { lookupHost, Outbound, ownBytes, socketOptions } from '@raft/net/internal';
+import { lookupHost, Outbound, ownBytes, parseAddress, socketOptions } from '@raft/net/internal';
 import type { DialOptions, EnvelopeSource, NextMessage, PeerWriter } from '@raft/net/internal';
-import { decodeHelloReply, decodeReplies, encodeHello } from '@raft/proto';
+import { decodeHelloReply, decodeReplies, encodeHello } from '@raft/proto/internal';
 import { Connection } from './connection.js';
 import { FrameError, FrameKind, maxHelloBytes } from './frame.js';
 import { envelopeWriter, FrameWriter } from './writer.js';

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { ChannelError } from '@raft/core';
 import type { Call, CallHandler, Channel } from '@raft/core';
-import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto';
+import { decodeCalls, decodeReplies, encodeCalls, encodeReplies } from '@raft/proto/internal';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';

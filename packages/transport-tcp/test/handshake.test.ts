@@ -1,6 +1,7 @@
 import { ChannelError } from '@raft/core';
-import { decodeHelloReply, encodeHello, PROTOCOL_VERSION, raftV1 } from '@raft/proto';
-import type { Hello } from '@raft/proto';
+import { raftV1 } from '@raft/proto';
+import { decodeHelloReply, encodeHello, PROTOCOL_VERSION } from '@raft/proto/internal';
+import type { Hello } from '@raft/proto/internal';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';

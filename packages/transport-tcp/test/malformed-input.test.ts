@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { encodeCalls, encodeEnvelope, encodeReplies } from '@raft/proto';
+import { encodeEnvelope } from '@raft/proto';
+import { encodeCalls, encodeReplies } from '@raft/proto/internal';
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { until } from '../../../tests/support/until.js';

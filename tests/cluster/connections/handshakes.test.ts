@@ -3,7 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import nodeTls, { TLSSocket } from 'node:tls';
 import type { SecureVersion } from 'node:tls';
-import { parseAddress } from '@raft/net';
+import { parseAddress } from '@raft/net/internal';
 import type { TlsConfig } from '@raft/net';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openTlsFiles } from '@raft/cli';
+import { openTlsFiles } from '@raft/cli/internal';
 import { joinCluster } from '@raft/embedded';
 import { watchDirectory } from '@raft/storage-common';
 import { fileStorage, inspectFileStorage } from '@raft/storage-file';

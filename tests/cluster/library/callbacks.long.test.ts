@@ -7,8 +7,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
-import { Observer, proposeTraced, startNode } from '@raft/core';
+import { Observer, startNode } from '@raft/core';
 import type { RaftError, RaftNode, StartNodeOptions, StateMachine } from '@raft/core';
+import type { InternalProposeOptions } from '@raft/core/internal';
 import { joinCluster } from '@raft/embedded';
 import { monitor } from '@raft/monitor';
 import { connect, nodeService } from '@raft/service';
@@ -115,8 +116,6 @@ async function serviceRequest(options: object): Promise<void> {
   await client.status('1').catch(() => 'the server reports the cause');
 }
 
-const span = { setAttribute() {}, addEvent() {}, recordException() {}, setStatus() {}, end() {} };
-
 const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
   'the logger of a node': (fail) => afterSubscribing((node) => node.on('applied', fail), { logger: fail }),
   'an event listener': (fail) => afterSubscribing((node) => node.on('applied', fail)),
@@ -133,9 +132,7 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
   'an observer': (fail) => afterSubscribing((node) => new Observer().watch(node, { applied: fail })),
   'the logger of an observer': (fail) =>
     afterSubscribing((node) => new Observer({ logger: fail }).watch(node, { applied: fail })),
-  onAppended: async (fail) => (await start()).propose(bytes, { onAppended: fail }),
-  'onAppended with tracing': async (fail) =>
-    proposeTraced({ startSpan: () => span }, await start(), bytes, { onAppended: fail }),
+  onAppended: async (fail) => (await start()).propose(bytes, { onAppended: fail } as InternalProposeOptions),
   apply: (fail) => stopsTheNode({ stateMachine: machine({ apply: fail }) }),
   attach: (fail) => stopsTheNode({ stateMachine: machine({ attach: fail }) }),
   upgraded: (fail) =>

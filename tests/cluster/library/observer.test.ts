@@ -52,7 +52,7 @@ test('an observer reports only on the watched node until it is stopped, even if 
   expect(seen.size).toBe(0);
 });
 
-test('a span records the stages or the error of a forwarded command, and onAppended is still called', async () => {
+test('a span records the stages or the error of a forwarded command', async () => {
   const { follower } = await observed();
   const steps: unknown[] = [];
   const tracer: Tracer = {
@@ -64,9 +64,7 @@ test('a span records the stages or the error of a forwarded command, and onAppen
       end: () => steps.push('end'),
     }),
   };
-  const onAppended = vi.fn();
-  expect(await proposeTraced(tracer, follower, ['add'], { onAppended })).toBe(2);
-  expect(onAppended).toHaveBeenCalledOnce();
+  expect(await proposeTraced(tracer, follower, ['add'])).toBe(2);
   await follower.stop();
   await expect(proposeTraced(tracer, follower, ['add'])).rejects.toThrow('is stopped');
   expect(steps).toEqual(['appended', 'committed', 'end', 'exception', 2, 'end']);

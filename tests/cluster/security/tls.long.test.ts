@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { KvClient } from '@raft/kv';
-import { openTlsFiles } from '@raft/cli';
+import { openTlsFiles } from '@raft/cli/internal';
 import { grpcConnector } from '@raft/transport-grpc';
 import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

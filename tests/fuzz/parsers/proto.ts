@@ -1,21 +1,20 @@
 import { DecodeError } from '@raft/proto';
-import type { EncodedCall, EncodedReply, Hello, HelloReply } from '@raft/proto';
+import type { EncodedCall, EncodedReply, Hello, HelloReply } from '@raft/proto/internal';
+import { decodeEnvelope, encodeEnvelope } from '@raft/proto';
 import {
   decodeCalls,
-  decodeEnvelope,
   decodeHello,
   decodeHelloReply,
   decodeReplies,
   encodeCalls,
-  encodeEnvelope,
   encodeHello,
   encodeHelloReply,
   encodeReplies,
-} from '@raft/proto';
+} from '@raft/proto/internal';
 import type { Entry, Message } from '@raft/core';
 import { InvalidArgumentError } from '@raft/core';
-import { formatAddress, parseAddress } from '@raft/net';
-import type { HostPort } from '@raft/net';
+import { formatAddress, parseAddress } from '@raft/net/internal';
+import type { HostPort } from '@raft/net/internal';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { packedBytes, packEntries, unpackEntries } from '../../../proto/src/entries.js';
 import type { Parser } from '../parser.js';

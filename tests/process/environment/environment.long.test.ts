@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { KvClient } from '@raft/kv';
-import { parseAddress } from '@raft/net';
+import { parseAddress } from '@raft/net/internal';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';

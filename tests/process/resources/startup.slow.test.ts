@@ -56,7 +56,7 @@ it('joinCluster loads at most 55 modules, including dependencies', () => {
 
 it('a stack trace from a library has the original names and source files', () => {
   const source = `
-    import { parseAddress } from '@raft/net';
+    import { parseAddress } from '@raft/net/internal';
     try { parseAddress('host:99999'); } catch (error) { console.log(error.stack); }`;
   expect(evaluate(source, '--enable-source-maps')).toMatch(
     /^InvalidArgumentError: .*at parseAddress \(\S+src.\S+\.ts:/s,

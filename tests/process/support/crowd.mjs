@@ -8,7 +8,8 @@ import { connect, createServer } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { encodeCalls, encodeHello, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { encodeCalls, encodeHello } from '@raft/proto/internal';
 import { serve } from '../../../scripts/child.mjs';
 
 // Real clients run on other machines, so these must not take CPU time from the servers.

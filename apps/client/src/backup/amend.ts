@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import { RaftError } from '@raft/core';
 import { amendBackup } from '@raft/core/internal';
 import { saveBackup } from '@raft/storage-common';

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { RaftError, TimeoutError } from '@raft/core';
 import { fileKindOf } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { chunksOf } from '../input/file.js';

@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import type { Encoding } from '../encoding.js';
 import { parseList, parseObject, parseValue, Tokenizer, unexpected } from '../input/json.js';
 import type { JsonObject, Parser, Token } from '../input/json.js';

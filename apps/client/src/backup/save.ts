@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import { type BackupOptions, RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { saveBackup } from '@raft/storage-common';

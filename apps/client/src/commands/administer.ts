@@ -1,7 +1,6 @@
 import type { Membership, MembershipChange, MembershipPreview } from '@raft/core';
 import type { KvClient } from '@raft/kv';
-import { UsageError } from '@raft/cli';
-import { shellQuote } from '@raft/cli/internal';
+import { shellQuote, UsageError } from '@raft/cli/internal';
 import { exitCodeOfServers, exitCodes, serverFailure } from '../output/exit-codes.js';
 import type { CommonOptions } from '../flags/options.js';
 import { table } from '../output/print.js';

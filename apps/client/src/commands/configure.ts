@@ -1,4 +1,5 @@
-import { checkSettings, InvalidArgumentError } from '@raft/core';
+import { InvalidArgumentError } from '@raft/core';
+import { checkSettings } from '@raft/core/internal';
 import type { NodeSettings } from '@raft/core';
 import type { ConfigureRequest } from '../flags/configure-request.js';
 import { settingNames } from '../flags/configure-request.js';

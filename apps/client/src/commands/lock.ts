@@ -1,4 +1,5 @@
-import { onAbort, TimeoutError } from '@raft/core';
+import { TimeoutError } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import type { JobContext } from '@raft/core';
 import { formatDuration, invalidVariables } from '@raft/cli/internal';
 import type { Environment } from '@raft/cli/internal';

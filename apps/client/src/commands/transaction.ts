@@ -1,5 +1,4 @@
-import { UsageError } from '@raft/cli';
-import { describeMissingUnit, parseDuration } from '@raft/cli/internal';
+import { describeMissingUnit, parseDuration, UsageError } from '@raft/cli/internal';
 import type { KvClient, OperationResult } from '@raft/kv';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';

@@ -2,7 +2,7 @@ import { TimeoutError } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import { connect } from '@raft/service';
 import type { Client, ClientOptions } from '@raft/service';
-import { describeOpenFile, openTlsFiles } from '@raft/cli';
+import { describeOpenFile, openTlsFiles } from '@raft/cli/internal';
 import { maxBatchEntries } from '../backup/batches.js';
 import type { GivenOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';

@@ -1,7 +1,7 @@
 import { ChannelError, RaftError } from '@raft/core';
 import type { Connector } from '@raft/core';
 import { KvClient } from '@raft/kv';
-import type { TlsFiles } from '@raft/cli';
+import type { TlsFiles } from '@raft/cli/internal';
 
 export type TransportName = 'grpc' | 'tcp';
 

@@ -1,5 +1,4 @@
-import { UsageError } from '@raft/cli';
-import { describeDuplicate, parseAddress, parsePeer, splitList } from '@raft/cli/internal';
+import { describeDuplicate, parseAddress, parsePeer, splitList, UsageError } from '@raft/cli/internal';
 
 /** Parses `host:port,host:port` or `1=host:port,2=host:port`. Throws a {@link UsageError} that names `source`. */
 export function parseServers(text: string, source = '--peers'): readonly string[] {

@@ -1,12 +1,13 @@
 import type { NodeSettings } from '@raft/core';
-import { nearest, UsageError } from '@raft/cli';
 import {
   describeMissingUnit,
+  nearest,
   parseDuration,
   parseDurationRange,
   parseSize,
   plausibleSeconds,
   startCommand,
+  UsageError,
 } from '@raft/cli/internal';
 import { findDuplicate, unescapeId } from './addresses.js';
 

@@ -1,5 +1,4 @@
-import { UsageError } from '@raft/cli';
-import { duration, startCommand, toggle } from '@raft/cli/internal';
+import { duration, startCommand, toggle, UsageError } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import { toBytes } from '../encoding.js';
 import type { Encoding } from '../encoding.js';

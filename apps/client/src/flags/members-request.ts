@@ -1,6 +1,5 @@
 import type { MembershipChange } from '@raft/core';
-import { UsageError } from '@raft/cli';
-import { shellQuote, splitList } from '@raft/cli/internal';
+import { shellQuote, splitList, UsageError } from '@raft/cli/internal';
 import { findDuplicate, hasAddress, parseId, parseMember } from './addresses.js';
 
 /** The request of `members …`. */

@@ -1,7 +1,5 @@
-import { UsageError } from '@raft/cli';
-import type { NamedFile, TlsFileNames } from '@raft/cli';
-import { choice, custom, duration, readTlsFiles, text, tlsFileFlags, toggle } from '@raft/cli/internal';
-import type { CommandLine, Flag, Program } from '@raft/cli/internal';
+import { choice, custom, duration, readTlsFiles, text, tlsFileFlags, toggle, UsageError } from '@raft/cli/internal';
+import type { CommandLine, Flag, NamedFile, Program, TlsFileNames } from '@raft/cli/internal';
 import type { Cluster } from '../connection/transports.js';
 import type { Encoding } from '../encoding.js';
 import { parseServers } from './addresses.js';

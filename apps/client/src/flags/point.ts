@@ -1,6 +1,5 @@
 import type { Point } from '@raft/archive';
-import { UsageError } from '@raft/cli';
-import { custom } from '@raft/cli/internal';
+import { custom, UsageError } from '@raft/cli/internal';
 import type { Flag } from '@raft/cli/internal';
 import { excerpt } from '../encoding.js';
 

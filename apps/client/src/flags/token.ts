@@ -1,8 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
-import { isToken, parseSecrets, plainValue, readTextFile, UsageError } from '@raft/cli';
-import type { NamedFile } from '@raft/cli';
-import { startCommand } from '@raft/cli/internal';
-import type { Environment } from '@raft/cli/internal';
+import { isToken, parseSecrets, plainValue, readTextFile, startCommand, UsageError } from '@raft/cli/internal';
+import type { Environment, NamedFile } from '@raft/cli/internal';
 
 /**
  * Returns the token from `--token-file` or RAFT_TOKEN. There is no flag for the token itself, because command lines are

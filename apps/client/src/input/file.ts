@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 
 interface ReadOptions {
   readonly maxBytes?: number;

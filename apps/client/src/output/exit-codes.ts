@@ -1,6 +1,5 @@
 import { RaftError } from '@raft/core';
-import { OutputError, UsageError } from '@raft/cli';
-import { oneLine } from '@raft/cli/internal';
+import { oneLine, OutputError, UsageError } from '@raft/cli/internal';
 
 export const exitCodes = {
   done: 0,

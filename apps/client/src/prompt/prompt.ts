@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
-import { describeUnknownVariables, UsageError } from '@raft/cli';
-import { completionsOf, escapeControls } from '@raft/cli/internal';
+import { completionsOf, describeUnknownVariables, escapeControls, UsageError } from '@raft/cli/internal';
 import { runLine } from '../cli.js';
 import type { ProgramContext } from '../cli.js';
 import { Connections } from '../connection/connections.js';

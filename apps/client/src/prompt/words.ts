@@ -1,4 +1,4 @@
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 
 /**
  * Splits a line like a shell: quotes group text, and a backslash escapes the next character except inside single

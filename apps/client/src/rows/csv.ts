@@ -1,5 +1,4 @@
-import { UsageError } from '@raft/cli';
-import { escapeControls } from '@raft/cli/internal';
+import { escapeControls, UsageError } from '@raft/cli/internal';
 import { toPlainJson } from '@raft/service/internal';
 
 /** A table whose rows use ids as field names would otherwise print mostly commas, in quadratic space. */

@@ -1,6 +1,6 @@
 import { readRows } from '@raft/archive';
 import type { Point, RowsSource } from '@raft/archive';
-import { UsageError } from '@raft/cli';
+import { UsageError } from '@raft/cli/internal';
 import type { ClusterClient } from '@raft/service';
 import { fetchTables } from '@raft/service/internal';
 import { describeBackup } from '../backup/inspect.js';

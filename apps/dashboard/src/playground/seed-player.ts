@@ -1,6 +1,5 @@
-import { kindOf } from '@raft/testkit';
 import type { ClusterView, NodeView } from '@raft/testkit';
-import { simulateCore, viewNode } from '@raft/testkit/internal';
+import { kindOf, simulateCore, viewNode } from '@raft/testkit/internal';
 import type { Flight, SimulatedMember, Spectator, Turn } from '@raft/testkit/internal';
 import type { Envelope, FaultEvent, Player, Step, TurnEvent } from './step.js';
 

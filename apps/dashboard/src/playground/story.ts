@@ -1,4 +1,4 @@
-import { scenarioPurpose } from '@raft/testkit';
+import { scenarioPurpose } from '@raft/testkit/internal';
 import type { Lesson } from './lessons.js';
 import type { Track } from './track.js';
 

@@ -1,9 +1,8 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import type { KvRole } from '@raft/kv';
-import type { NamedFile } from '@raft/cli';
 import { checkName, choice, custom, text } from '@raft/cli/internal';
-import type { CommandLine, Program } from '@raft/cli/internal';
+import type { CommandLine, NamedFile, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { readSecretFile } from './token-file.js';
 import { makeToken, roles, tokenLine } from './tokens.js';

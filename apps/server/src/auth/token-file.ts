@@ -2,9 +2,8 @@ import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import type { KvTokens } from '@raft/kv';
-import { readTextFile } from '@raft/cli';
-import type { TextFile } from '@raft/cli';
-import { startCommand } from '@raft/cli/internal';
+import type { TextFile } from '@raft/cli/internal';
+import { readTextFile, startCommand } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { parseTokens, TokenTable } from './tokens.js';
 

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { openTlsFiles } from '@raft/cli';
+import { openTlsFiles } from '@raft/cli/internal';
 import { caFile, makeCertificates, pairOf } from '../certs/make.js';
 import type { ClusterOptions } from './options.js';
 import type { TlsFlagValues } from './state.js';

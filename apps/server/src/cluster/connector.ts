@@ -1,7 +1,7 @@
 import { silent } from '@raft/core';
 import type { Connector } from '@raft/core';
-import { openTlsFiles, readTlsFlags } from '@raft/cli';
-import type { TlsFiles } from '@raft/cli';
+import { openTlsFiles, readTlsFlags } from '@raft/cli/internal';
+import type { TlsFiles } from '@raft/cli/internal';
 import { transportNames, transports } from '../transports.js';
 import { UsageError } from '../usage-error.js';
 import type { ClusterState } from './state.js';

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import type { TlsFileNames } from '@raft/cli';
 import {
   choice,
   describeMissingUnit,
@@ -10,7 +9,7 @@ import {
   tlsFileFlags,
   toggle,
 } from '@raft/cli/internal';
-import type { CommandLine, Program } from '@raft/cli/internal';
+import type { CommandLine, Program, TlsFileNames } from '@raft/cli/internal';
 import { directory } from '../flags/directory.js';
 import { storageNames, storages } from '../storages.js';
 import { transportNames, transports } from '../transports.js';

@@ -1,6 +1,5 @@
 import { join, resolve } from 'node:path';
-import { commandFor } from '@raft/cli';
-import { shellQuote } from '@raft/cli/internal';
+import { commandFor, shellQuote } from '@raft/cli/internal';
 import { dataFolder } from './layout.js';
 import type { Election, ClusterMember } from './leader.js';
 import { tlsArguments } from './node-process.js';

@@ -1,7 +1,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { retryWhileBusy } from '@raft/storage-common/internal';
-import type { TlsFlag } from '@raft/cli';
+import type { TlsFlag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { isRunning } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';

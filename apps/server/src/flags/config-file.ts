@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { plainValue } from '@raft/cli';
-import { describeDefault, flagsOf, text, toggle } from '@raft/cli/internal';
+import { describeDefault, flagsOf, plainValue, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 
 export const configFlags: { readonly config: Flag<string | undefined>; readonly print: Flag<boolean> } = {

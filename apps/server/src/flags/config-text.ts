@@ -1,5 +1,4 @@
-import { nearest } from '@raft/cli';
-import { startCommand } from '@raft/cli/internal';
+import { nearest, startCommand } from '@raft/cli/internal';
 import type { Flag } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { secretFiles } from './config-file.js';

@@ -1,5 +1,4 @@
-import { readTextFile } from '@raft/cli';
-import { parseCommandLine, requireUtf8 } from '@raft/cli/internal';
+import { parseCommandLine, readTextFile, requireUtf8 } from '@raft/cli/internal';
 import type { CommandLine, Environment, Flag, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { configFlags, configurableFlags } from './config-file.js';

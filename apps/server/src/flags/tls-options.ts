@@ -1,9 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
-import { openTlsFiles } from '@raft/cli';
-import type { TlsFileNames, TlsFiles } from '@raft/cli';
-import { choice, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
-import type { CommandLine, FlagTable } from '@raft/cli/internal';
+import { choice, openTlsFiles, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
+import type { CommandLine, FlagTable, TlsFileNames, TlsFiles } from '@raft/cli/internal';
 import { describeExposure, readAuthOptions } from '../auth/options.js';
 import type { Exposure } from '../auth/options.js';
 import { detectStorage } from '../storages.js';

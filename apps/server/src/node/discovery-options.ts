@@ -1,5 +1,4 @@
-import { plainValue } from '@raft/cli';
-import { duration, integer, parseAddress, splitList, text, toggle } from '@raft/cli/internal';
+import { duration, integer, parseAddress, plainValue, splitList, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import { validateZone } from '@raft/core/internal';
 import { UsageError } from '../usage-error.js';

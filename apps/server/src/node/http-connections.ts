@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { isViewer } from '@raft/monitor/internal';
-import { openFileBudget } from '@raft/cli';
+import { openFileBudget } from '@raft/cli/internal';
 
 /** Maximum number of `/events` subscribers: 128, or fewer under a low open file limit. */
 export function maxViewers(): number {

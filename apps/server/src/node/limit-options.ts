@@ -1,6 +1,5 @@
 import type { Logger } from '@raft/core';
-import { openFileBudget } from '@raft/cli';
-import { duration, integer, size } from '@raft/cli/internal';
+import { duration, integer, openFileBudget, size } from '@raft/cli/internal';
 import type { CommandLine, Flag } from '@raft/cli/internal';
 import type { TcpLimits } from '@raft/transport-tcp';
 

@@ -1,6 +1,6 @@
 import { checkType } from '../util/check-arguments.js';
 import { checkCallOptions } from '../util/check-options.js';
-import type { ProposeOptions, RaftNode } from '../node/api.js';
+import type { InternalProposeOptions, ProposeOptions, RaftNode } from '../node/api.js';
 import type { LogIndex } from '../types.js';
 import { isError } from '../util/realms.js';
 
@@ -45,15 +45,14 @@ export async function proposeTraced<Command, Result>(
     committed = event.index;
     check();
   });
-  const onAppended = (appended: LogIndex): unknown => {
+  const onAppended = (appended: LogIndex): void => {
     span.addEvent('appended', { 'raft.index': appended });
     index = appended;
     check();
-    // The node handles the rejection of an async callback.
-    return options.onAppended?.(appended);
   };
+  const traced: InternalProposeOptions = { ...options, onAppended };
   try {
-    return await node.propose(command, { ...options, onAppended });
+    return await node.propose(command, traced);
   } catch (error) {
     span.recordException(isError(error) ? error : String(error));
     span.setStatus({ code: errorStatus });

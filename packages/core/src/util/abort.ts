@@ -6,7 +6,6 @@ interface Listener {
 const listeners = new WeakMap<AbortSignal, Listener>();
 
 /**
- * Shared by the Raft packages, and not meant for applications.
  *
  * Runs `task` when the signal aborts, and returns a function that unregisters it. Does nothing if the signal is already
  * aborted. All tasks for a signal share one listener, because Node.js warns about a leak above ten listeners.

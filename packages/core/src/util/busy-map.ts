@@ -4,7 +4,6 @@ const MIN_INSERTIONS = 1024;
 const NONE: unique symbol = Symbol('none');
 
 /**
- * Shared by the Raft packages, and not meant for applications.
  *
  * A Map for thousands of insertions and deletions per second.
  *

@@ -68,7 +68,6 @@ export function checkOptions(
 }
 
 /**
- * Shared by the Raft packages, and not meant for applications.
  *
  * Warns about properties that look like misspelled options, for callers that are not type-checked. This is not an
  * error, because callers may add their own properties. Without a logger, the warning goes to the console so that the

@@ -26,7 +26,6 @@ const NATIVE_FROM_BYTES = 512;
 let native: Checksum | undefined;
 
 /**
- * Shared by the Raft packages, and not meant for applications.
  *
  * Computes a zlib-compatible CRC-32, continuing from `previous`, the checksum of the preceding bytes.
  */

@@ -1,6 +1,7 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, describe, expect, test } from 'vitest';
-import { decodeConfiguration, EntryType } from '../../src/index.js';
+import { EntryType } from '../../src/index.js';
+import { decodeConfiguration } from '../../src/consensus/index.js';
 import { clusterKinds } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';

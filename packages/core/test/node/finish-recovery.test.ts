@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { bootstrapConfiguration } from '../../src/consensus/configuration.js';
-import { encodeRecoveryEntry, EntryType, InvalidArgumentError, StorageError } from '../../src/index.js';
+import { EntryType, InvalidArgumentError, StorageError } from '../../src/index.js';
+import { encodeRecoveryEntry } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { durableRecorder, recorderDisk } from './support/durable-recorder.js';

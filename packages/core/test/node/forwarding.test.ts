@@ -3,6 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { EntryType } from '../../src/index.js';
 import type { Raft } from '../../src/consensus/raft.js';
 import type { Message } from '../../src/index.js';
+import type { InternalProposeOptions } from '../../src/internal.js';
 import { Forwarding } from '../../src/node/commands/forwarding.js';
 import { ProposalQueue } from '../../src/node/commands/proposal-queue.js';
 import { Proposal } from '../../src/node/commands/proposal.js';
@@ -38,7 +39,9 @@ test.each(['1', '2'])(
     const events: unknown[] = [];
     const { node } = cluster.member(id);
     node.on('applied', ({ index }) => void events.push(`applied ${index}`));
-    const outcome = watch(node.propose('a', { onAppended: (index) => void events.push(`appended ${index}`) }));
+    const outcome = watch(
+      node.propose('a', { onAppended: (index) => void events.push(`appended ${index}`) } as InternalProposeOptions),
+    );
     await cluster.clock.advance(100);
     const { lastIndex } = leader.node.status();
     expect([outcome.end, events]).toEqual(['done', [`appended ${lastIndex}`, `applied ${lastIndex}`]]);

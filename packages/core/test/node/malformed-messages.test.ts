@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { encodeConfiguration, EntryType } from '../../src/index.js';
+import { EntryType } from '../../src/index.js';
+import { encodeConfiguration } from '../../src/consensus/index.js';
 import type { AppendEntries, Entry } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { TestCluster } from './support/cluster.js';

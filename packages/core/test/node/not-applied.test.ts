@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Message, NodeId } from '../../src/index.js';
+import type { InternalProposeOptions } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -44,11 +45,11 @@ describe('an index that two leaders use (paper, figure 8)', () => {
     const onAppended = (index: number): void => void indexes.push(index);
     deliver((message) => !hasEntries(message));
     const w = watch(node.propose('w', longTimeout));
-    const x = watch(node.propose('x', { timeoutMs, onAppended }));
+    const x = watch(node.propose('x', { timeoutMs, onAppended } as InternalProposeOptions));
     await cluster.clock.advance(20);
     deliver((message) => among('2', '3')(message) && !hasEntries(message));
     await elected('2');
-    const y = watch(node.propose('y', { ...longTimeout, onAppended }));
+    const y = watch(node.propose('y', { ...longTimeout, onAppended } as InternalProposeOptions));
     await cluster.clock.advance(20);
     expect(indexes).toEqual([indexes[0], indexes[0]]);
     return { deliver, w, x, y };

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import type { InternalProposeOptions } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -52,8 +53,8 @@ test("time in the caller's queue counts toward the delay, on a leader and on a f
   const follower = cluster.members.find((member) => member !== leader)!;
   for (const { node } of [leader, follower]) {
     const { lastIndex } = leader.node.status();
-    const late = watch(node.propose('late', { timeoutMs: 1000, waitedMs: 501 }));
-    const inTime = watch(node.propose('in time', { timeoutMs: 1000, waitedMs: 500 }));
+    const late = watch(node.propose('late', { timeoutMs: 1000, waitedMs: 501 } as InternalProposeOptions));
+    const inTime = watch(node.propose('in time', { timeoutMs: 1000, waitedMs: 500 } as InternalProposeOptions));
     await cluster.clock.advance(100);
     expect(late.error).toMatchObject({ code: 'RAFT_OVERLOADED' });
     expect(inTime.end).toBe('done');
@@ -63,8 +64,8 @@ test("time in the caller's queue counts toward the delay, on a leader and on a f
 
 test("the backlog and the time in the caller's queue add up", async () => {
   const { leader } = await waiting(1500);
-  const late = watch(leader.node.propose('late', { timeoutMs: 8000, waitedMs: 1001 }));
-  const inTime = watch(leader.node.propose('in time', { timeoutMs: 8000, waitedMs: 1000 }));
+  const late = watch(leader.node.propose('late', { timeoutMs: 8000, waitedMs: 1001 } as InternalProposeOptions));
+  const inTime = watch(leader.node.propose('in time', { timeoutMs: 8000, waitedMs: 1000 } as InternalProposeOptions));
   await cluster.clock.settle();
   expect(late.error).toMatchObject({ code: 'RAFT_OVERLOADED' });
   expect(inTime.end).toBe('hanging');
@@ -72,7 +73,9 @@ test("the backlog and the time in the caller's queue add up", async () => {
 
 test('a command with shed: false is accepted although it is likely to be late', async () => {
   const { leader } = await waiting(1500);
-  const renewal = watch(leader.node.propose('renewal', { timeoutMs: 8000, waitedMs: 1001, shed: false }));
+  const renewal = watch(
+    leader.node.propose('renewal', { timeoutMs: 8000, waitedMs: 1001, shed: false } as InternalProposeOptions),
+  );
   await cluster.clock.settle();
   expect(renewal.end).toBe('hanging');
 });
@@ -80,7 +83,9 @@ test('a command with shed: false is accepted although it is likely to be late', 
 test.each([-1, Number.NaN])('rejects a waitedMs of %d', async (waitedMs) => {
   cluster = testCluster();
   const { node } = await cluster.elect();
-  await expect(node.propose('x', { waitedMs })).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' });
+  await expect(node.propose('x', { waitedMs } as InternalProposeOptions)).rejects.toMatchObject({
+    code: 'RAFT_INVALID_ARGUMENT',
+  });
 });
 
 test('sustained overload is shed with a bounded backlog and no election, and the node recovers', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { PartialFailureError } from '../../src/index.js';
 import type { Message, RaftError } from '../../src/index.js';
+import type { InternalProposeOptions } from '../../src/internal.js';
 import { encodeSessionCommands } from '../../src/node/sessions/command-entries.js';
 import { decodeSessionCommand } from '../../src/node/sessions/entries.js';
 import { testCluster } from './support/cluster.js';
@@ -54,7 +55,11 @@ describe('proposeMany', () => {
     const indexes: number[] = [];
     const first = node('1').status().lastIndex + 2;
     const before = watch(node(id).propose('a'));
-    const many = watch(node(id).proposeMany(['b', 'c', 'd'], { onAppended: (index) => void indexes.push(index) }));
+    const many = watch(
+      node(id).proposeMany(['b', 'c', 'd'], {
+        onAppended: (index) => void indexes.push(index),
+      } as InternalProposeOptions),
+    );
     const after = await finish(node(id).proposeMany(['e']));
     expect(applied('3')).toBe('abcde');
     expect(indexes).toEqual([first, first + 1, first + 2]);

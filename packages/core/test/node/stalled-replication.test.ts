@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { isBulk } from '../../src/index.js';
+import { isBulk } from '../../src/internal.js';
 import type { Message } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { ClusterOptions, Member, TestCluster } from './support/cluster.js';

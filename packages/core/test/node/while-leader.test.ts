@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { bootstrapConfiguration } from '../../src/consensus/configuration.js';
-import { encodeRecoveryEntry, EntryType } from '../../src/index.js';
+import { EntryType } from '../../src/index.js';
+import { encodeRecoveryEntry } from '../../src/internal.js';
 import type { JobContext, NodeId } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { ClusterOptions, Member, TestCluster } from './support/cluster.js';

@@ -1,4 +1,5 @@
-import { AbortedError, onAbort } from '@raft/core';
+import { AbortedError } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import { fromPortable, toPortable } from './portable-errors.js';
 import type { Portable } from './portable-errors.js';
 

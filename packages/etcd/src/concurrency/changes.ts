@@ -1,4 +1,5 @@
-import { AbortedError, type LogIndex, onAbort } from '@raft/core';
+import { AbortedError, type LogIndex } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import type { KvSelection } from '@raft/kv';
 import { defaultMaxWatches, type DetailedChange, type PendingWatch, WatchScans } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';

@@ -1,5 +1,5 @@
 // Encodes a large message in steps, between which the event loop can run. The output matches the one-step encoders.
-import { varintBytes, WireType, writeVarint } from '@raft/proto/wire';
+import { varintBytes, WireType, writeVarint } from '@raft/proto/internal';
 import { toJson } from './json.js';
 import { type Field, type Fields, isOmitted, type MessageType } from './message.js';
 import { encode } from './protobuf.js';

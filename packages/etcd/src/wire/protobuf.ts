@@ -1,5 +1,5 @@
 import { DecodeError } from '@raft/proto';
-import { stringBytes, varintBytes, WireReader, WireType, writeString, writeVarint } from '@raft/proto/wire';
+import { stringBytes, varintBytes, WireReader, WireType, writeString, writeVarint } from '@raft/proto/internal';
 import {
   type Encodable,
   type Field,

@@ -5,8 +5,8 @@
 // The holder also sets a marker key that ends with its lease. The other instances sleep until the watch shows the marker
 // gone, and then take over whatever is unfinished. Queuing for the lock instead would cost each of them two log entries
 // per run. They still queue behind a holder without a marker, so the watch only saves work: exclusion rests on the lock.
-import { AbortedError, type CallOptions, type LogIndex, onAbort, type Timer } from '@raft/core';
-import { MAX_TIMER_MS, retryDelayMs } from '@raft/core/internal';
+import { AbortedError, type CallOptions, type LogIndex, type Timer } from '@raft/core';
+import { MAX_TIMER_MS, onAbort, retryDelayMs } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
 import type { Locks } from '../client/locks/locks.js';

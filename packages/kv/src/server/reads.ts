@@ -1,5 +1,6 @@
 import type { Call, CallOptions, ReadLevel } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { readLevelFrom, type RouteOptions, type ServiceContext, whenRoom } from '@raft/service/internal';
 import { toBinary } from '../bytes.js';
 import { checkKeyBytes, checkStartKey, type KvLimits } from '../limits.js';

@@ -1,6 +1,6 @@
 import { type Caller, InvalidArgumentError } from '@raft/core';
 import { DecodeError } from '@raft/proto';
-import { WireReader } from '@raft/proto/wire';
+import { WireReader } from '@raft/proto/internal';
 import { type Route, type RouteOptions, type ServiceContext, sessionWithin } from '@raft/service/internal';
 import { wrapCommand } from '../wire/command.js';
 import type { KvNode } from './node.js';

@@ -1,5 +1,6 @@
 import type { Codec } from '@raft/core';
-import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { DecodeError, kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { detached, encodeResponse } from '@raft/service/internal';
 import { decodeResponse, encodeResult } from '../wire/response.js';
 import type { StoreResult, KvValue } from '../types.js';

@@ -1,4 +1,5 @@
-import { crc32, StorageError } from '@raft/core';
+import { StorageError } from '@raft/core';
+import { crc32 } from '@raft/core/internal';
 import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
 import { copySpan } from './arena/spans.js';
 import type { ByteQueue } from './byte-queue.js';

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkFlag, checkObject, wrongNumber } from '@raft/core/internal';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/wire';
+import { bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/internal';
 import { type Bytes, checkBytes, toBytes } from '../bytes.js';
 import { changesSet } from '../unsafe-options.js';
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, type ReadLevel } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
-import { WireReader } from '@raft/proto/wire';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage, WireReader } from '@raft/proto/internal';
 import { readLevelFrom } from '@raft/service/internal';
 
 const noKey = new Uint8Array(0);

@@ -6,6 +6,7 @@ import { expect, onTestFinished } from 'vitest';
 import { tappedStorage } from '../../../core/test/node/support/tapped-storage.js';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { KvClient, kvService, KvStateMachine } from '../../src/index.js';
+import type { InternalProposeOptions } from '@raft/core/internal';
 import { watch } from './outcome.js';
 
 const members = { 1: '1', 2: '2', 3: '3' };
@@ -56,7 +57,8 @@ export async function start(
       service(node) {
         const proposeMany = node.proposeMany.bind(node);
         if (waitedMs !== undefined)
-          node.proposeMany = (commands, options) => proposeMany(commands, { ...options, waitedMs });
+          node.proposeMany = (commands, options) =>
+            proposeMany(commands, { ...options, waitedMs } as InternalProposeOptions);
         return kvService(node, { maxValueBytes });
       },
       bootstrap: members,

@@ -1,5 +1,5 @@
 import type { NodeId } from '@raft/core';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 import { ClusterSecret } from '../security/cluster-secret.js';
 import type { ClusterToken } from '../security/cluster-secret.js';
 

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { onAbort, TransportError } from '@raft/core';
+import { TransportError } from '@raft/core';
 import type { Address } from '@raft/core';
-import { bindContext, realTime } from '@raft/core/internal';
+import { bindContext, onAbort, realTime } from '@raft/core/internal';
 import { formatAddress, parseAddress } from '../link/address.js';
 import type { HostPort } from '../link/address.js';
 import { findRecords } from './records.js';

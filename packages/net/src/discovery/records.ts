@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import type { LookupAddress } from 'node:dns';
 import { isIP } from 'node:net';
-import { onAbort } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import { hosts } from '../link/lookup.js';
 import { listedInHostsFile, otherNameServices } from '../link/resolver-config.js';
 import { isMissingName, queryNameServers, settlesWithin } from '../link/resolver.js';

@@ -1,5 +1,5 @@
 import type { Address, Clock, Timer } from '@raft/core';
-import type { EncodedReply, Hello, HelloReply } from '@raft/proto';
+import type { EncodedReply, Hello, HelloReply } from '@raft/proto/internal';
 import type { Limits } from '../limits.js';
 import type { EnvelopeSource } from '../peer/envelope-queue.js';
 import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';

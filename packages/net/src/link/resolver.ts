@@ -1,7 +1,6 @@
 import type { LookupAddress, ResolverOptions } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
-import { onAbort } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import { onAbort, realTime } from '@raft/core/internal';
 import { listedInHostsFile, searchedNames } from './resolver-config.js';
 
 type Addresses = readonly LookupAddress[];

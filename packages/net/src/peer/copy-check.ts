@@ -1,5 +1,5 @@
 import type { Address, Clock, GroupId, Timer } from '@raft/core';
-import type { GroupIdentity, Hello, HelloReply } from '@raft/proto';
+import type { GroupIdentity, Hello, HelloReply } from '@raft/proto/internal';
 import type { DialEvents } from '../link/outbound.js';
 import type { Self } from '../security/handshake.js';
 import type { PeerLink } from './peer.js';

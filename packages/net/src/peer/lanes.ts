@@ -1,5 +1,5 @@
 import type { Address } from '@raft/core';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 import type { EnvelopeQueue, EnvelopeSource } from './envelope-queue.js';
 import type { LinkEnd, PeerDial, PeerLink, PeerWriter } from './peer.js';
 

@@ -1,6 +1,6 @@
 import { ChannelError } from '@raft/core';
 import type { Address, GroupId, MemberIdentity, NodeId } from '@raft/core';
-import type { Hello, HelloReply } from '@raft/proto';
+import type { Hello, HelloReply } from '@raft/proto/internal';
 import type { Self } from '../security/handshake.js';
 import type { LinkEnd, PeerLink } from './peer.js';
 

@@ -1,4 +1,4 @@
-import { messageBytes } from '@raft/core';
+import { messageBytes } from '@raft/core/internal';
 import type { Message, NodeId, SendLimits } from '@raft/core';
 import { envelopeBytes } from '@raft/proto/internal';
 import type { PeerLimits } from '../limits.js';

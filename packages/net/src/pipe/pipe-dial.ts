@@ -1,5 +1,5 @@
-import { decodeHelloReply, encodeHello } from '@raft/proto';
-import type { HelloReply } from '@raft/proto';
+import { decodeHelloReply, encodeHello } from '@raft/proto/internal';
+import type { HelloReply } from '@raft/proto/internal';
 import { Outbound } from '../link/outbound.js';
 import type { DialOptions } from '../link/outbound.js';
 import { SerialWriter } from '../link/writer.js';

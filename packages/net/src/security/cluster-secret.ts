@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { Hello } from '@raft/proto';
+import type { Hello } from '@raft/proto/internal';
 
 /** A secret that only the nodes of a cluster share. */
 export interface ClusterToken {

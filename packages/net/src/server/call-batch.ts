@@ -1,7 +1,6 @@
-import { decodeCalls } from '@raft/proto';
-import type { EncodedCall } from '@raft/proto';
+import type { EncodedCall } from '@raft/proto/internal';
 import { DecodeError } from '@raft/proto';
-import { WireReader } from '@raft/proto/wire';
+import { decodeCalls, WireReader } from '@raft/proto/internal';
 
 /** The default number of in-flight requests on a channel, plus one cancellation for each. */
 export const maxBatchCalls = 131_072;

@@ -8,7 +8,8 @@ import {
   TimeoutError,
 } from '@raft/core';
 import { realTime } from '@raft/core/internal';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import type { ResponseBody } from '../wire/response.js';
 import type { ServiceContext } from './context.js';
 

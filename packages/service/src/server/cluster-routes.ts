@@ -1,6 +1,7 @@
 import { type CallOptions, InvalidArgumentError } from '@raft/core';
 import { membershipControlOf } from '@raft/core/internal';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { checkToProto } from '../wire/check.js';
 import { changeFrom, membershipToProto, previewToProto } from '../wire/membership.js';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';

@@ -1,6 +1,7 @@
 import { type CallOptions, ChannelError, type Connector, NotLeaderError, UnknownOutcomeError } from '@raft/core';
 import { calleeTimeoutMs } from '@raft/core/internal';
-import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { DecodeError, kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { errorFrom } from '../wire/errors.js';
 import { serializedRequest } from '../wire/request.js';
 import type { ResponseBody } from '../wire/response.js';

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { type AppliedLog, internalsOf } from '@raft/core/internal';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { encodeResponse, type ResponseBody } from '../wire/response.js';
 import type { ServiceContext } from './context.js';
 import type { Route, RouteOptions } from './route.js';

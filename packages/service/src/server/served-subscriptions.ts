@@ -1,5 +1,5 @@
-import { onAbort, type Timer } from '@raft/core';
-import { internalsOf, newUuid } from '@raft/core/internal';
+import { type Timer } from '@raft/core';
+import { internalsOf, newUuid, onAbort } from '@raft/core/internal';
 import type { ServiceContext } from './context.js';
 import { HeldRequests } from './held-requests.js';
 import { ResponseThrottle } from './throttle.js';

@@ -1,5 +1,6 @@
-import { onAbort } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { onAbort } from '@raft/core/internal';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import type { ServerStatus } from '../status.js';
 import { encodeResponse } from '../wire/response.js';
 import { statusToProto } from '../wire/status.js';

@@ -7,7 +7,7 @@ import {
   WireReader,
   writeVarint,
   writeVarintField,
-} from '@raft/proto/wire';
+} from '@raft/proto/internal';
 
 const timeoutTag = 0x08;
 const sessionTag = 0x7a;

@@ -1,5 +1,6 @@
 import type { CallOptions, LogIndex } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import type { ClientOptions } from '../../src/index.js';
 import {
   ClusterClient,

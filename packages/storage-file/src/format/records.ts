@@ -1,12 +1,15 @@
-import { configurationFromProto, configurationToProto, decodeMessage, raftV1 } from '@raft/proto';
+import { raftV1 } from '@raft/proto';
 import {
   bytesFieldBytes,
+  configurationFromProto,
+  configurationToProto,
+  decodeMessage,
   stringFieldBytes,
   varintFieldBytes,
   writeStringField,
   writeVarint,
   writeVarintField,
-} from '@raft/proto/wire';
+} from '@raft/proto/internal';
 import { StorageError } from '@raft/core';
 import type { HardState, SnapshotMeta, StoreIdentity, TermRun } from '@raft/core';
 

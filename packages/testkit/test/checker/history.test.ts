@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeOperation, readHistory, writeHistory } from '../../src/index.js';
-import type { Operation } from '../../src/index.js';
+import { describeOperation, readHistory, writeHistory } from '../../src/checker/history.js';
+import type { Operation } from '../../src/checker/history.js';
 
 const history: Operation[] = [
   { client: 'c1', op: 'set', key: 'k', value: 'a', call: 1, return: 5, outcome: 'ok' },

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { runScenario, ScenarioPlayer, scenarioPurpose } from '../../src/index.js';
+import { runScenario, ScenarioPlayer } from '../../src/index.js';
+import { scenarioPurpose } from '../../src/internal.js';
 
 const folder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 const scenarios = readdirSync(folder)

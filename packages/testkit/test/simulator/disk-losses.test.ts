@@ -1,4 +1,5 @@
-import { encodeConfiguration, EntryType } from '@raft/core';
+import { EntryType } from '@raft/core';
+import { encodeConfiguration } from '@raft/core/consensus';
 import type { Configuration, NodeId } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { Content, noMembers } from '../../src/simulator/shared/content.js';

@@ -1,4 +1,4 @@
-import type { FileDescriptor } from '@raft/proto/descriptors';
+import type { FileDescriptor } from '@raft/proto/internal/descriptors';
 import { bytesFields, stringOf, text } from './fields.js';
 
 /** Field numbers of descriptor.proto, which defines the format of a file descriptor. */

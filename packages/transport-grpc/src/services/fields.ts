@@ -1,5 +1,5 @@
 import { DecodeError } from '@raft/proto';
-import { bytesFieldBytes, stringBytes, WireReader, WireType, writeString, writeVarint } from '@raft/proto/wire';
+import { bytesFieldBytes, stringBytes, WireReader, WireType, writeString, writeVarint } from '@raft/proto/internal';
 
 // The subset of the Protocol Buffers encoding that the health and reflection services need.
 

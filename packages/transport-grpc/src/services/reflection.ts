@@ -1,7 +1,7 @@
 import { status as Status } from '@grpc/grpc-js';
 import type { Server } from '@grpc/grpc-js';
 import { DecodeError } from '@raft/proto';
-import type { FileDescriptor } from '@raft/proto/descriptors';
+import type { FileDescriptor } from '@raft/proto/internal/descriptors';
 import { asBuffer } from '../bytes.js';
 import type { DescriptorIndex } from './descriptor-index.js';
 import { bytesField, bytesFields, message, smallField, stringField, text } from './fields.js';

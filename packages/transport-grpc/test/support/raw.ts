@@ -1,7 +1,7 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ChannelOptions, ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
-import { encodeHello } from '@raft/proto';
-import type { Hello } from '@raft/proto';
+import { encodeHello } from '@raft/proto/internal';
+import type { Hello } from '@raft/proto/internal';
 import { onTestFinished } from 'vitest';
 
 // Helpers for a plain gRPC client that does not use this package.

@@ -2,8 +2,8 @@ import type { Address, CallHandler, Connector, NodeId, Transport } from '@raft/c
 import type { TransportContext } from '@raft/member/internal';
 import { NetworkTransport, resolveLimits, validateHello } from '@raft/net/internal';
 import type { PeerDial } from '@raft/net/internal';
-import { PROTOCOL_VERSION } from '@raft/proto';
-import type { Hello } from '@raft/proto';
+import { PROTOCOL_VERSION } from '@raft/proto/internal';
+import type { Hello } from '@raft/proto/internal';
 import { remoteConnector } from './connectors.js';
 import { Connection, tcpTimeouts } from './network.js';
 import type { Host, Network } from './network.js';

@@ -3,10 +3,10 @@ import { checkObject, checkType, wrongNumber } from '../../util/check-arguments.
 import { checkCallOptions, noOptions } from '../../util/check-options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
-import type { NodeEvents, ProposeOptions } from '../api.js';
+import type { InternalProposeOptions, NodeEvents } from '../api.js';
 
 /** Returns normalized options, whose `onAppended` never throws. Throws {@link InvalidArgumentError}. */
-export function checkProposeOptions(given: ProposeOptions, logger: Logger): ProposeOptions {
+export function checkProposeOptions(given: InternalProposeOptions, logger: Logger): InternalProposeOptions {
   if (given === noOptions) return given;
   const options = checkCallOptions(given);
   const { session, waitedMs, onAppended } = options;

@@ -25,7 +25,6 @@ const ranges: Readonly<Record<keyof NodeSettings, readonly [min: number, max: nu
 };
 
 /**
- * Shared by the Raft packages, and not meant for applications.
  *
  * Runs the validation of {@link RaftNode.configure} against the given current settings, and throws
  * {@link InvalidArgumentError} for invalid changes. Use it to validate a change for several nodes before applying it to

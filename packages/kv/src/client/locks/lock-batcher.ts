@@ -1,4 +1,5 @@
-import { type Clock, onAbort, type Timer } from '@raft/core';
+import { type Clock, type Timer } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import { toBinary } from '../../bytes.js';
 
 /** The longest that a request for a lock waits for a release. */

@@ -1,5 +1,5 @@
-import { type JobContext, onAbort } from '@raft/core';
-import { Attempt, checkInteger, checkTimeout, checkType } from '@raft/core/internal';
+import { type JobContext } from '@raft/core';
+import { Attempt, checkInteger, checkTimeout, checkType, onAbort } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import type { Bytes } from '../../bytes.js';
 import { LeaseLostError } from '../../errors.js';

@@ -1,4 +1,5 @@
-import { type Clock, type LogIndex, onAbort, TimeoutError } from '@raft/core';
+import { type Clock, type LogIndex, TimeoutError } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import { abortedError, LinkedController } from '../signals.js';
 
 interface Waiter {

@@ -1,6 +1,6 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
 import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
-import { allocatePooled } from '@raft/proto/wire';
+import { allocatePooled } from '@raft/proto/internal';
 import {
   type Dispatcher,
   type History,

@@ -1,6 +1,7 @@
 import type { Address, LogIndex, MemberStatus, NodeId, Term } from '@raft/core';
 import { maxZoneLength } from '@raft/core/internal';
-import { DecodeError, decodeMessage, kvV1 } from '@raft/proto';
+import { DecodeError, kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { encodeResponse, errorFrom, protoRequest } from '@raft/service/internal';
 
 // Instances use a single request, in which both sides describe themselves. kv.proto documents the fields.

@@ -1,4 +1,5 @@
-import { AbortedError, type Clock, onAbort, type Timer } from '@raft/core';
+import { AbortedError, type Clock, type Timer } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 
 /** Knows whether the client is closed, and ends every wait when it closes. */
 export class ClientLifetime {

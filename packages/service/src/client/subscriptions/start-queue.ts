@@ -1,4 +1,4 @@
-import { onAbort } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 
 const maxStarting = 64;
 

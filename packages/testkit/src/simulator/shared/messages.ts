@@ -1,5 +1,4 @@
-import { encodeConfiguration } from '@raft/core';
-import { decodeConfiguration } from '@raft/core/consensus';
+import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import type { LogIndex, Message, NodeId, NodeStatus, SnapshotMeta, Term } from '@raft/core';
 import type { Content } from './content.js';
 import { isSame } from './ledger.js';

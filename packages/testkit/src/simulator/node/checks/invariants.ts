@@ -1,5 +1,5 @@
-import { encodeConfiguration, EntryType } from '@raft/core';
-import { decodeConfiguration } from '@raft/core/consensus';
+import { EntryType } from '@raft/core';
+import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
 import type { Applied, Entry, LogBatch, LogIndex, Message, NodeId, NodeStatus, Term } from '@raft/core';
 import type { Content } from '../../shared/content.js';
 import type { NodeDisk } from '../cluster/disk.js';

@@ -1,5 +1,6 @@
 import { NodeStoppedError, PartialFailureError, RaftError } from '@raft/core';
 import type { Address, LogIndex, NodeId, ReadLevel, SessionPosition } from '@raft/core';
+import type { InternalProposeOptions } from '@raft/core/internal';
 import type { Operation } from '../../../checker/history.js';
 import type { PlacedOperation } from '../../../checker/sequential.js';
 import type { Coverage } from '../coverage.js';
@@ -156,7 +157,7 @@ export abstract class SimulatedClient {
         timeoutMs: this.#timeoutMs(),
         session,
         onAppended: (index) => void (appended = { index, term: node.status().term }),
-      }),
+      } as InternalProposeOptions),
     );
     if (outcome.end === 'no' && appended !== undefined) this.scene.invariants.denials.record(member.id, appended);
     return outcome;
@@ -172,7 +173,7 @@ export abstract class SimulatedClient {
           timeoutMs: this.#timeoutMs(),
           session: attempts[0]?.session,
           onAppended: (index) => void appended.push({ index, term: node.status().term }),
-        },
+        } as InternalProposeOptions,
       ),
     );
     const outcomes = attempts.map((_, position) => outcomeAt(whole, position));

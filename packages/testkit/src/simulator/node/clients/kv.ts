@@ -1,4 +1,5 @@
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { encodeCompareAndSet, encodeDelete, encodeSet } from '@raft/kv';
 import type { KvAnswer, KvPage, KvResult } from '@raft/kv';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';

@@ -1,6 +1,8 @@
-import { ChannelError, onAbort } from '@raft/core';
+import { ChannelError } from '@raft/core';
+import { onAbort } from '@raft/core/internal';
 import type { Address, Channel, Connector, RequestOptions } from '@raft/core';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import type { Process } from '../../shared/process.js';
 import type { Rng } from '../../shared/rng.js';
 import { LostCallError } from '../cluster/lost-call.js';

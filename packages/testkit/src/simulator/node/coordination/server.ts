@@ -1,7 +1,8 @@
 import type { Call, CallHandler } from '@raft/core';
 import { kvService } from '@raft/kv';
 import type { KvNode } from '@raft/kv';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { Violation } from '../../shared/violation.js';
 import type { SimulatedNode } from '../cluster/member.js';
 import { bytesOf } from './model.js';

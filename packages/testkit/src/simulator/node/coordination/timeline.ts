@@ -1,7 +1,8 @@
 import type { Applied, LogIndex, Term } from '@raft/core';
 import { cronPrefix, markerPrefix } from '@raft/kv/internal';
 import type { StoreAnswer, StoreQuery, StoreResult } from '@raft/kv/internal';
-import { decodeMessage, kvV1 } from '@raft/proto';
+import { kvV1 } from '@raft/proto';
+import { decodeMessage } from '@raft/proto/internal';
 import { must } from '../../shared/violation.js';
 import type { NodeMember } from '../cluster/member.js';
 import { bytesOf, canonical, Model, textOf } from './model.js';

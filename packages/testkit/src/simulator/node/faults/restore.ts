@@ -1,4 +1,5 @@
-import { encodeRecoveryEntry, EntryType, RaftError } from '@raft/core';
+import { EntryType, RaftError } from '@raft/core';
+import { encodeRecoveryEntry } from '@raft/core/internal';
 import type { Applied, LogIndex } from '@raft/core';
 import type { Application } from '../clients/application.js';
 import type { Content } from '../../shared/content.js';
