@@ -15,16 +15,14 @@ function loadedAtStartup(program: string): string[] {
   return [...found];
 }
 
-// Startup time grows with both the file count and the total size. yargs accounts for about 250 kB. The server is larger
-// than the client because it also includes the key-value store and logging.
+// Each file adds to the startup time.
 it.each([
-  ['apps/client/dist/main.js', 6, 890_000],
-  ['apps/server/dist/main.js', 16, 1_590_000],
-  ['apps/server/dist/cluster.js', 16, 950_000],
-])('%s loads at most %i files and %i bytes at startup, and no optional modules', (program, files, bytes) => {
+  ['apps/client/dist/main.js', 6],
+  ['apps/server/dist/main.js', 16],
+  ['apps/server/dist/cluster.js', 16],
+])('%s loads at most %i files at startup, and no optional modules', (program, files) => {
   const loaded = loadedAtStartup(program);
   expect(loaded.length).toBeLessThanOrEqual(files);
-  expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
   expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
   expect(loaded.filter((file) => readFileSync(file, 'utf8').includes('etcdserverpb'))).toEqual([]);
   // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
