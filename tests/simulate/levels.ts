@@ -1,10 +1,15 @@
 import { packageLevels } from '../../packages/testkit/src/simulator/batch/levels.js';
 import type { Level, Levels } from '../../packages/testkit/src/simulator/batch/levels.js';
+import { simulateEdits, simulateRows, simulateTables, simulateVersions } from './deploys.js';
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
 import { drawOperatorProfile } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
+import { drawRowsProfile, rowsCoverage } from './rows/node.js';
+import { editsCoverage } from './tables/edits.js';
+import { drawTablesProfile, tablesCoverage } from './tables/node.js';
+import { drawVersionsProfile, versionsCoverage } from './versions/node.js';
 
 const deployment = (fixed: Choices): Level => ({
   simulate: (options) => simulateDeployment(options, fixed),
@@ -14,6 +19,10 @@ const deployment = (fixed: Choices): Level => ({
 
 export const levels: Levels = {
   ...packageLevels,
+  'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
+  'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
+  'node-edits': { simulate: simulateEdits, drawProfile: drawTablesProfile, coverage: editsCoverage },
+  rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
   directory: deployment({ storage: 'directory' }),

@@ -1,7 +1,7 @@
 import type { Codec, LogIndex, StateMachine } from '@raft/core';
 import { withTraits } from '@raft/core/internal';
 import type { StateMachineClientOptions } from '@raft/service';
-import type { Release } from '../../../packages/testkit/src/simulator/versions/reminders.js';
+import type { Release } from '../versions/reminders.js';
 
 interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
   query(): string[];

@@ -7,8 +7,8 @@ import type { Scene } from './scene.js';
 import type { PlacedResult } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
-import { createRelease, KEYS, NEWEST, SINCE } from '../../../packages/testkit/src/simulator/versions/reminders.js';
-import type { Box, Command, Release, Reminder } from '../../../packages/testkit/src/simulator/versions/reminders.js';
+import { createRelease, KEYS, NEWEST, SINCE } from '../versions/reminders.js';
+import type { Box, Command, Release, Reminder } from '../versions/reminders.js';
 
 /** The box that has the writes which `Data` checks. The alarms delete the other boxes. */
 const KEPT = 'a';

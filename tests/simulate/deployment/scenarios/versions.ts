@@ -1,7 +1,7 @@
 import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
 import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
-import { NEWEST } from '../../../../packages/testkit/src/simulator/versions/reminders.js';
-import type { Release } from '../../../../packages/testkit/src/simulator/versions/reminders.js';
+import { NEWEST } from '../../versions/reminders.js';
+import type { Release } from '../../versions/reminders.js';
 import type { Instance } from '../instance.js';
 import type { World } from '../world.js';
 import { isSeed } from './groups.js';

@@ -8,7 +8,7 @@ import type { OwnMachine } from '../node/clients/own-machine.js';
 import { MACHINE_TAG, tagged } from '../node/clients/tagged.js';
 import type { Machine } from '../node/cluster/machine.js';
 import type { World } from '../node/cluster/member.js';
-import { switchKindOf, versionOf } from './model.js';
+import { switchKindOf, versionOf } from './switches.js';
 
 /** Computes the expected results, without a node. */
 export interface Reference {

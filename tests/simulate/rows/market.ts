@@ -1,6 +1,6 @@
 import { defineTables, structuredCodec, table } from '@raft/core';
 import type { Codec } from '@raft/core';
-import type { AnyMachine } from '../node/clients/tagged.js';
+import type { AnyMachine } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
 import { indexes, migrateOrder } from '../tables/shop.js';
 import type { Order, Row, ShopTable } from '../tables/shop.js';
 import { parse, serialize } from '../versions/model.js';

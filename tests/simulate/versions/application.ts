@@ -1,10 +1,10 @@
 import type { Applied, StateMachine } from '@raft/core';
-import type { AppliedCommand } from '../node/checks/invariants.js';
-import type { LoadScene } from '../node/clients/caller.js';
-import { OwnApplication } from '../node/clients/own-machine.js';
-import { MACHINE_TAG } from '../node/clients/tagged.js';
-import type { Machine } from '../node/cluster/machine.js';
-import type { Deployed } from '../node/cluster/member.js';
+import type { AppliedCommand } from '../../../packages/testkit/src/simulator/node/checks/invariants.js';
+import type { LoadScene } from '../../../packages/testkit/src/simulator/node/clients/caller.js';
+import { OwnApplication } from '../../../packages/testkit/src/simulator/node/clients/own-machine.js';
+import { MACHINE_TAG } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Deployed } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
 import { parse, serialize } from './model.js';
 import { createRelease, KEYS } from './reminders.js';
 import type { Command } from './reminders.js';

@@ -1,14 +1,14 @@
 import { CommandRejectedError } from '@raft/core';
 import type { LogIndex, NodeId, NodeStatus, Term } from '@raft/core';
 import { decodeReceipt, isReceipt } from '@raft/core/internal';
-import { tagOf, untagged } from '../node/clients/tagged.js';
-import type { PlacedResult } from '../node/clients/tagged.js';
-import { watchMachine } from '../node/cluster/machine.js';
-import type { Machine } from '../node/cluster/machine.js';
-import type { NodeMember } from '../node/cluster/member.js';
-import type { Process } from '../shared/process.js';
-import { Violation } from '../shared/violation.js';
-import type { VersionedScene } from '../versions/run.js';
+import { tagOf, untagged } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import type { PlacedResult } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import { watchMachine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { NodeMember } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import { Violation } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import type { VersionedScene } from '../../../packages/testkit/src/simulator/versions/run.js';
 
 /** How long a snapshot waits for a receipt. */
 const SNAPSHOT_WAIT_MS = 1000;

@@ -1,10 +1,10 @@
 import type { LogIndex, NodeId, NodeStatus } from '@raft/core';
 import { traitsOf } from '@raft/core/internal';
-import { describe } from '../../values.js';
-import type { Machine } from '../node/cluster/machine.js';
-import type { Deployed, SimulatedNode } from '../node/cluster/member.js';
-import type { Process } from '../shared/process.js';
-import { must } from '../shared/violation.js';
+import { describe } from '../../../packages/testkit/src/values.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Deployed, SimulatedNode } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 
 export const viewerSituations = [
   'readsQueued',

@@ -1,10 +1,10 @@
 import { CommandRejectedError, EntryType } from '@raft/core';
 import type { Applied, Entry, LogIndex } from '@raft/core';
-import { decodeConfiguration } from '@raft/core/consensus';
 import { timeOf } from '@raft/core/internal';
-import type { Machine } from '../node/cluster/machine.js';
-import type { Ledger } from '../shared/ledger.js';
-import { must } from '../shared/violation.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Ledger } from '../../../packages/testkit/src/simulator/shared/ledger.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import { switchKindOf, versionOf } from '../../../packages/testkit/src/simulator/versions/switches.js';
 import { deadlineOf, earliest, emptyBox, KEYS, Rules, SINCE } from './reminders.js';
 import type { Box, Command, Key, RuleOptions } from './reminders.js';
 
@@ -17,12 +17,6 @@ export type LoggedCommand = Command | readonly ['$alarm', Key?] | readonly ['$sw
 export const parse = (bytes: Uint8Array): LoggedCommand => JSON.parse(new TextDecoder().decode(bytes)) as LoggedCommand;
 
 export const serialize = (command: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(command));
-
-export const versionOf = (configuration: Entry | undefined): number =>
-  configuration === undefined ? 0 : (decodeConfiguration(configuration.data).commandVersion ?? 0);
-
-export const switchKindOf = (configuration: Entry): 'initial' | 'migrate' | undefined =>
-  (JSON.parse(new TextDecoder().decode(configuration.data)) as { switch?: 'initial' | 'migrate' }).switch;
 
 export const isMigration = (configuration: Entry): boolean => switchKindOf(configuration) === 'migrate';
 

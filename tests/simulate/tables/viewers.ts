@@ -1,15 +1,19 @@
 import { CommandVersionError, NodeStoppedError } from '@raft/core';
 import type { LogIndex, NodeId, NodeStatus, ReadLevel } from '@raft/core';
-import { describe } from '../../values.js';
-import { participants } from '../node/checks/agreement.js';
-import { mayBeDone } from '../node/clients/caller.js';
-import type { OwnApplication } from '../node/clients/own-machine.js';
-import type { Deployed, NodeMember, SimulatedNode } from '../node/cluster/member.js';
-import type { Profile } from '../node/profile.js';
-import type { Process } from '../shared/process.js';
-import { Rng } from '../shared/rng.js';
-import { until } from '../versions/run.js';
-import type { VersionedScene } from '../versions/run.js';
+import { describe } from '../../../packages/testkit/src/values.js';
+import { participants } from '../../../packages/testkit/src/simulator/node/checks/agreement.js';
+import { mayBeDone } from '../../../packages/testkit/src/simulator/node/clients/caller.js';
+import type { OwnApplication } from '../../../packages/testkit/src/simulator/node/clients/own-machine.js';
+import type {
+  Deployed,
+  NodeMember,
+  SimulatedNode,
+} from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { Profile } from '../../../packages/testkit/src/simulator/node/profile.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { until } from '../../../packages/testkit/src/simulator/versions/run.js';
+import type { VersionedScene } from '../../../packages/testkit/src/simulator/versions/run.js';
 import { Audience } from './audience.js';
 import type { Viewer, ViewerSituation } from './audience.js';
 

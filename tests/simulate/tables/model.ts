@@ -1,8 +1,8 @@
 import { CommandRejectedError } from '@raft/core';
 import type { ListOptions, Page } from '@raft/core';
-import { untagged } from '../node/clients/tagged.js';
+import { untagged } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
 import { MAX_STEP_BACK_MS, parse } from '../versions/model.js';
-import type { Reference } from '../versions/replay.js';
+import type { Reference } from '../../../packages/testkit/src/simulator/versions/replay.js';
 import { commands, indexes, migrateOrder, refund, show, splitWallet } from './shop.js';
 import type { Order, Row, ShopArguments, ShopTable } from './shop.js';
 

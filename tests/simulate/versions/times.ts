@@ -2,9 +2,9 @@ import { EntryType } from '@raft/core';
 import type { NodeId } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import { timeOf } from '@raft/core/internal';
-import type { AppliedCommand } from '../node/checks/invariants.js';
-import type { World } from '../node/cluster/member.js';
-import { must } from '../shared/violation.js';
+import type { AppliedCommand } from '../../../packages/testkit/src/simulator/node/checks/invariants.js';
+import type { World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 import { MAX_STEP_BACK_MS } from './model.js';
 import type { WallClocks } from './wall-clocks.js';
 

@@ -1,7 +1,7 @@
 import type { NodeId } from '@raft/core';
-import type { EventQueue } from '../shared/event-queue.js';
-import type { Process } from '../shared/process.js';
-import type { Rng } from '../shared/rng.js';
+import type { EventQueue } from '../../../packages/testkit/src/simulator/shared/event-queue.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 
 /** The true time at the start of a run, in milliseconds since 1970. */
 const EPOCH_MS = 1.8e12;

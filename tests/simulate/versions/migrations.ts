@@ -1,9 +1,10 @@
 import type { Entry, LogIndex, NodeId, NodeStatus } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
-import type { World } from '../node/cluster/member.js';
-import { membersOf } from '../shared/ledger.js';
-import { must } from '../shared/violation.js';
-import { isMigration, versionOf } from './model.js';
+import type { World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import { membersOf } from '../../../packages/testkit/src/simulator/shared/ledger.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import { isMigration } from './model.js';
+import { versionOf } from '../../../packages/testkit/src/simulator/versions/switches.js';
 import { hasVersion } from './reminders.js';
 import type { Release } from './reminders.js';
 

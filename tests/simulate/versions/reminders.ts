@@ -1,6 +1,6 @@
 import { CommandRejectedError, defineObjects, defineStateMachine } from '@raft/core';
 import type { Applied, StateMachine } from '@raft/core';
-import { placedCodec } from '../node/clients/tagged.js';
+import { placedCodec } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
 
 // The application that the simulators deploy. It keeps a journal and reminders under each key, in four versions. Each
 // line of a journal names the version and the time that wrote it, so running the wrong version changes the state.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulateRows, simulateTables } from '../../src/simulator/node/simulation.js';
+import { simulateRows, simulateTables } from './deploys.js';
 
 const levels = { rows: simulateRows, 'node-tables': simulateTables };
 /** These runs have viewers, and detect the bugs in tests/mutants/time-budget-simulation.json. */

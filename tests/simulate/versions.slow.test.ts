@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulateEdits, simulateRows, simulateTables, simulateVersions } from '../../src/simulator/node/simulation.js';
+import { simulateEdits, simulateRows, simulateTables, simulateVersions } from './deploys.js';
 
 test('nodes agree on versions, times and alarms through deploys, rollbacks and faults', async () => {
   const missing = new Set(['switchesInFaultPhase', 'rollbacks', 'rollbacksRefused', 'alarmsFired']);

@@ -1,8 +1,8 @@
 import { CommandRejectedError } from '@raft/core';
 import type { Clock } from '@raft/core';
 import { traitsOf } from '@raft/core/internal';
-import type { AnyMachine } from '../node/clients/tagged.js';
-import type { Process } from '../shared/process.js';
+import type { AnyMachine } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
 
 export const buildSituations = [
   'writesDuringBuild',

@@ -1,12 +1,12 @@
 import { CommandRejectedError } from '@raft/core';
 import type { Applied, LogIndex, Term } from '@raft/core';
-import { tagOf, untagged } from '../node/clients/tagged.js';
-import { must } from '../shared/violation.js';
+import { tagOf, untagged } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 import { noSnapshots, PlainTable } from '../tables/model.js';
 import { migrateOrder } from '../tables/shop.js';
 import type { Order, Row } from '../tables/shop.js';
 import { MAX_STEP_BACK_MS, parse } from '../versions/model.js';
-import type { Reference } from '../versions/replay.js';
+import type { Reference } from '../../../packages/testkit/src/simulator/versions/replay.js';
 import { commands, MAX_ENTRY_BYTES, refund, show } from './market.js';
 import type { Environment, MarketArguments, Plan, Release, Wallet } from './market.js';
 

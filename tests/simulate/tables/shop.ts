@@ -1,6 +1,6 @@
 import { defineObjects, defineStateMachine, defineTables, table } from '@raft/core';
 import type { ListOptions, Page } from '@raft/core';
-import type { AnyMachine } from '../node/clients/tagged.js';
+import type { AnyMachine } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
 
 // The application of the level `node-tables`. Version 1 splits a single state or objects into tables. Version 2 migrates the
 // orders, adds an index to them, and drops the coupons. Version 3 adds an index to the wallets, and inherits the other

@@ -1,7 +1,7 @@
 import type { NodeId } from '@raft/core';
-import type { LoadScene } from '../node/clients/caller.js';
-import type { NodeMember } from '../node/cluster/member.js';
-import type { Rng } from '../shared/rng.js';
+import type { LoadScene } from '../../../packages/testkit/src/simulator/node/clients/caller.js';
+import type { NodeMember } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { NEWEST } from './reminders.js';
 import type { Release } from './reminders.js';
 

@@ -1,20 +1,24 @@
 import { defineTables, RaftError, table } from '@raft/core';
 import type { NodeId, NodeStatus } from '@raft/core';
 import { simulatedChecks } from '@raft/core/internal';
-import { tagged } from '../node/clients/tagged.js';
-import type { AnyMachine } from '../node/clients/tagged.js';
-import { LostCallError } from '../node/cluster/lost-call.js';
-import { createHash } from '../node/cluster/marked-store.js';
-import type { Deployed, NodeMember, SimulatedNode } from '../node/cluster/member.js';
-import { SituationCounter } from '../shared/coverage.js';
-import type { Process } from '../shared/process.js';
-import type { Rng } from '../shared/rng.js';
+import { tagged } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import type { AnyMachine } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
+import { LostCallError } from '../../../packages/testkit/src/simulator/node/cluster/lost-call.js';
+import { createHash } from '../../../packages/testkit/src/simulator/node/cluster/marked-store.js';
+import type {
+  Deployed,
+  NodeMember,
+  SimulatedNode,
+} from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import { SituationCounter } from '../../../packages/testkit/src/simulator/shared/coverage.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { serialize } from '../versions/model.js';
-import { referenceOf } from '../versions/own-definition.js';
-import { VersionedApplication } from '../versions/replay.js';
-import { awaitSwitch } from '../versions/run.js';
-import type { VersionedRun, VersionedScene } from '../versions/run.js';
-import { tagDefinition } from '../versions/tagged-definition.js';
+import { referenceOf } from '../../../packages/testkit/src/simulator/versions/own-definition.js';
+import { VersionedApplication } from '../../../packages/testkit/src/simulator/versions/replay.js';
+import { awaitSwitch } from '../../../packages/testkit/src/simulator/versions/run.js';
+import type { VersionedRun, VersionedScene } from '../../../packages/testkit/src/simulator/versions/run.js';
+import { tagDefinition } from '../../../packages/testkit/src/simulator/versions/tagged-definition.js';
 import { isStopForResults, ReceiptChecks, receiptSituations } from './receipt-checks.js';
 import type { EditedRelease } from './receipt-checks.js';
 

@@ -1,0 +1,23 @@
+import type { SimulationResult } from '../../packages/testkit/src/simulator/node/options.js';
+import { simulateDeploys } from '../../packages/testkit/src/simulator/node/simulation.js';
+import type { RunOptions } from '../../packages/testkit/src/simulator/shared/options.js';
+import { drawRowsProfile, RowsRun } from './rows/node.js';
+import { EditsRun } from './tables/edits.js';
+import { drawTablesProfile, TablesRun } from './tables/node.js';
+import { drawVersionsProfile, Versions } from './versions/node.js';
+
+/** Simulates whole nodes while an operator deploys the releases of a definition with versions and alarms. */
+export const simulateVersions = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawVersionsProfile, create: (...args) => new Versions(...args) });
+
+/** Like {@link simulateVersions}, with releases of `defineTables`. */
+export const simulateTables = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawTablesProfile, create: (...args) => new TablesRun(...args) });
+
+/** Like {@link simulateTables}, but the releases differ in one command, and have the same version. */
+export const simulateEdits = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawTablesProfile, create: (scene, _, rng) => new EditsRun(scene, rng) });
+
+/** Like {@link simulateTables}, with `replicate: 'rows'` and members whose code differs. */
+export const simulateRows = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (...args) => new RowsRun(...args) });
