@@ -1,7 +1,7 @@
 import { ChannelError } from '@raft/core';
 import { raftV1 } from '@raft/proto';
-import { decodeHelloReply, encodeHello, PROTOCOL_VERSION } from '@raft/proto/internal';
 import type { Hello } from '@raft/proto/internal';
+import { decodeHelloReply, encodeHello, PROTOCOL_VERSION, RELEASE } from '@raft/proto/internal';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { until } from '../../../tests/support/until.js';
@@ -39,7 +39,14 @@ describe('a node accepts', () => {
     expect(remote.frames[0]?.kind).toBe(FrameKind.helloReply);
     const reply = decodeHelloReply(remote.frames[0]!.payload);
     const forPeers = hello.kind === 'client' ? {} : { takesBulk: true, maxEnvelopeBytes: 64 * 2 ** 20 };
-    expect(reply).toEqual({ accepted: true, clusterId: 'test', nodeId: '1', reason: '', ...forPeers });
+    expect(reply).toEqual({
+      release: RELEASE,
+      accepted: true,
+      clusterId: 'test',
+      nodeId: '1',
+      reason: '',
+      ...forPeers,
+    });
     expect(log.lines).toEqual([]);
     remote.socket.destroy();
   });
@@ -149,7 +156,7 @@ describe('the connecting side', () => {
     await until(() => server.hellos.length === 1, 'the hello');
     const { address } = transport;
     const hello = { kind: 'peer', clusterId: 'test', nodeId: '1', targetId: '2', version: 1, address };
-    expect(server.hellos[0]).toEqual(hello);
+    expect(server.hellos[0]).toEqual({ ...hello, release: RELEASE });
     for (let i = 0; i < 20; i += 1) {
       transport.send('g', [numbered('1', '2', 1)]);
       await turn();

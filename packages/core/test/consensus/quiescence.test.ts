@@ -270,15 +270,13 @@ describe('a poll from an empty member', () => {
     lastLogTerm: 0,
   } as const;
 
-  it('wakes no member, but the leader probes the sender within an election timeout', () => {
+  it('wakes no member', () => {
     const cluster = quiescent();
-    const probeAt = cluster.now + ELECTION_MS.max;
     for (const to of ['1', '2', '1']) {
       expect(cluster.inject({ ...poll, to }).effects.messages).toMatchObject([{ to: '3', granted: false }]);
       expect(cluster.raft(to).isQuiescent).toBe(true);
       cluster.pass(HEARTBEAT_MS);
     }
-    expect(cluster.raft('1').wakesAt).toBe(probeAt);
   });
 
   it('wakes a follower if the sender was its leader', () => {

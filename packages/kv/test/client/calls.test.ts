@@ -122,7 +122,7 @@ function listing(count: number): World {
       key: bytes(String(first + i)),
       value: bytes('v'),
     }));
-    answer({ list: { items, more: last < count } });
+    answer({ list: { items, more: last < count, revision: 1 } });
   });
 }
 

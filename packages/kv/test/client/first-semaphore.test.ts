@@ -3,7 +3,8 @@ import { watch } from '../support/outcome.js';
 import { virtualCluster } from '../support/virtual-cluster.js';
 
 test('the first semaphore call waits for a member that the leader has not heard from', async () => {
-  const { connect, network, run, advance, leaderId } = await virtualCluster();
+  // The previous release leaves a cluster at version 1.
+  const { connect, network, run, advance, leaderId } = await virtualCluster(undefined, undefined, undefined, 1);
   const down = leaderId();
   const others = ['1', '2', '3'].filter((id) => id !== down);
   for (const id of others) network.cut(down, id);

@@ -48,6 +48,7 @@ export async function virtualCluster(
   time: VirtualClock = virtualClock(),
   commandVersion = commandVersions.latest,
   maxHistoryChanges?: number,
+  automatic = commandVersion,
 ): Promise<VirtualCluster> {
   const clock: Clock = {
     now: () => time.now(),
@@ -79,7 +80,7 @@ export async function virtualCluster(
             storage: memoryStorage(),
             transport: network.transport({ nodeId: id, address: id }),
             stateMachine: new KvStateMachine({ maxHistoryChanges }),
-            commandVersions: { ...commandVersions, latest: commandVersion },
+            commandVersions: { ...commandVersions, latest: commandVersion, automatic },
             service: kvService,
             bootstrap: members,
             heartbeatIntervalMs: 50,

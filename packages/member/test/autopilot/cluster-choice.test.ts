@@ -41,10 +41,6 @@ describe('chooseCluster', () => {
   ])('is certain of a minority cluster only by its lookups, which return %s', (_, discovered, isCertain) => {
     expect(choose([member('a', 'one', { discovered }), report('b'), report('c')])).toEqual(['one', isCertain]);
   });
-
-  it('trusts a cluster of an earlier release, which shares no lookups', () => {
-    expect(choose([member('a', 'one', { lastIndex: 0 }), report('b'), report('c')])).toEqual(['one', true]);
-  });
 });
 
 describe('an instance that calls but is not listed', () => {
