@@ -45,6 +45,8 @@ export async function bundleLibrary(folder, manifest) {
     codeSplitting: {
       groups: [
         { name: 'generated', test: /generated[\\/]protos\.js$/ },
+        // Code that needs only these helpers must not pull in protobufjs.
+        { name: 'wire', test: /proto[\\/]src[\\/]wire\.ts$/ },
         { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
       ],
     },
