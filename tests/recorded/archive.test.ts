@@ -1,37 +1,21 @@
 import { createReadStream, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  archive,
-  archiveStatus,
-  type ChangeEvent,
-  type ChangesOptions,
-  readChanges,
-  readRows,
-  writeBackup,
-} from '@raft/archive';
+import { archive, archiveStatus, readChanges, readRows, writeBackup } from '@raft/archive';
 import { startNode } from '@raft/core';
 import { connect, nodeService } from '@raft/service';
 import { fileStorage } from '@raft/storage-file';
 import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
-import { centsShop } from './archive-shop.mjs';
 import { unpack } from './directories.mjs';
+import { library, recordingOf, releasesWith, thisCheckout } from './recordings.js';
+import { archivedShops, recordArchive } from './release-archive.mjs';
+import type { ArchiveRecording } from './release-archive.mjs';
 
-interface Recording {
-  readonly archive: Record<string, string>;
-  readonly data: Record<string, string>;
-  readonly feeds: readonly { readonly selection: ChangesOptions; readonly events: readonly ChangeEvent[] }[];
-}
+const { centsShop } = archivedShops(library.core);
 
-const recording = JSON.parse(readFileSync(new URL('archive.json', import.meta.url), 'utf8')) as Recording;
-const { events } = recording.feeds[0]!;
-
-function unpacked(files: Record<string, string>): string {
-  const directory = temporaryDirectory();
-  unpack(files, directory);
-  return directory;
-}
+const unpacked = (files: Record<string, string>): string => unpack(files, temporaryDirectory());
 
 async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const all: Item[] = [];
@@ -57,7 +41,19 @@ async function start(directory: string, backup?: string) {
   return client;
 }
 
-describe('an archive of format 1', () => {
+const archives: [string, ArchiveRecording][] = [
+  ['a9175d6f', JSON.parse(read('tests/recorded/archive.json'))],
+  ...releasesWith('archive').map((commit): [string, ArchiveRecording] => [commit, recordingOf(commit, 'archive')]),
+];
+
+test(`the recorder covers every kind of event with ${thisCheckout}`, async () => {
+  const { feeds } = await recordArchive(library, temporaryDirectory());
+  expect(feeds.map(({ events }) => new Set(events.map(({ cause }) => cause)).size)).toEqual([5, 5]);
+});
+
+describe.each(archives)('the archive of %s', (_source, recording) => {
+  const { events } = recording.feeds[0]!;
+
   test.each(recording.feeds)('yields its events for $selection, and resumes from each stored cursor', async (feed) => {
     const directory = unpacked(recording.archive);
     expect(new Set(feed.events.map(({ cause }) => cause)).size).toBe(5);

@@ -1,33 +1,49 @@
-// node tests/recorded/record-release.mjs COMMIT
-// Builds a release and records the directories that it writes, along with what it reads from them after a restart.
-// When a release adds a command or a format, use it in `write`, `writeTables` or release-rows.mjs.
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+// node tests/recorded/record-release.mjs COMMIT [BUILT_CHECKOUT]
+// Builds a release, and records each kind of data that it stores in COMMIT.json, along with what it reads from that data.
+// Keeps the recordings that the file already has. When a release adds a command or a format, use it in `write`, `writeTables`
+// or a release-*.mjs file.
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildEarlier } from '../../scripts/earlier.mjs';
 import { pack, unpack } from './directories.mjs';
+import { commits, hasKind } from './kinds.mjs';
+import { recordArchive } from './release-archive.mjs';
+import { ids, recordCluster, recordScratch } from './release-cluster.mjs';
 import { contentsOf, notebook } from './release-data.mjs';
-import { lastWithoutRows, recordRows, rowSetups } from './release-rows.mjs';
+import { recordJoint } from './release-joint.mjs';
+import { applications, recordReplay } from './release-replay.mjs';
+import { recordRows, rowSetups } from './release-rows.mjs';
 import { shops } from './release-tables.mjs';
 
-const commit = process.argv[2];
+const [commit, built] = process.argv.slice(2);
+if (commit === undefined) throw new Error('usage: node tests/recorded/record-release.mjs COMMIT [BUILT_CHECKOUT]');
+if (!commits.includes(commit)) throw new Error(`cannot record ${commit}: add it to tests/process/releases.txt first`);
 const scratch = mkdtempSync(join(tmpdir(), 'raft-recorded-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
-const checkout = join(scratch, 'checkout');
-buildEarlier(commit, checkout);
+const checkout = resolve(built ?? join(scratch, 'checkout'));
+if (built === undefined) buildEarlier(commit, checkout);
 
-const part = (name) => import(join(checkout, name, 'dist/index.js'));
-const core = await part('packages/core');
-const { joinCluster } = await part('packages/embedded');
-const { encodeCompareAndSet, KvClient, kvService, KvStateMachine } = await part('packages/kv');
-const { fileStorage } = await part('packages/storage-file');
-const { levelStorage } = await part('packages/storage-level');
-const { memoryNetwork } = await part('packages/transport-memory');
+/** A package that the release does not have yet is empty. */
+const part = async (name, file = 'index') =>
+  existsSync(join(checkout, name, 'package.json')) ? import(join(checkout, name, `dist/${file}.js`)) : {};
 const { kvV1 } = await part('proto');
+const library = {
+  core: await part('packages/core'),
+  archive: await part('packages/archive'),
+  service: await part('packages/service'),
+};
+for (const name of ['embedded', 'kv', 'storage-file', 'storage-level', 'transport-memory'])
+  Object.assign(library, await part(`packages/${name}`));
+for (const file of ['express-rate-limit', 'fastify-session', 'keyv'])
+  Object.assign(library, await part('packages/adapters', file));
+const { core, encodeCompareAndSet, fileStorage, joinCluster, levelStorage, memoryNetwork } = library;
+const { KvClient, kvService, KvStateMachine } = library;
 
-const commandVersion = new KvStateMachine().commandVersions.latest;
+const commandVersion = new KvStateMachine().commandVersions?.latest ?? 0;
 const ttlMs = 3_600_000;
 // The default contains the host name.
 const owner = commandVersion >= 2 && { owner: 'recorder' };
@@ -139,9 +155,7 @@ async function recordTables(directory) {
   return recording;
 }
 
-const recordings = {};
-for (const [name, start] of Object.entries(setups)) {
-  const directory = join(scratch, name);
+async function recordStore(start, directory) {
   const first = await start(directory);
   const sessions = [await write(first, 'snapshot')];
   await first.node.snapshot();
@@ -151,19 +165,44 @@ for (const [name, start] of Object.entries(setups)) {
   const files = pack(directory);
   await first.node.stop();
 
-  unpack(files, `${directory}-copy`);
-  const second = await start(`${directory}-copy`);
-  recordings[name] = { snapshotIndex, lastIndex, sessions, contents: await contentsOf(second.kv), files };
+  const second = await start(unpack(files, `${directory}-copy`));
+  const contents = await contentsOf(second.kv);
   await second.node.stop();
+  return { snapshotIndex, lastIndex, sessions, contents, files };
 }
-if ('defineTables' in core) recordings.tables = await recordTables(join(scratch, 'tables'));
-const precedesRows = ['merge-base', '--is-ancestor', commit, lastWithoutRows];
-if (spawnSync('git', precedesRows, { cwd: import.meta.dirname }).status !== 0) {
-  const library = { core, fileStorage, joinCluster, memoryNetwork };
-  recordings.rows = {};
-  for (const setup of rowSetups)
-    recordings.rows[setup] = await recordRows(library, setup, join(scratch, `rows-${setup}`));
+
+async function freeAddresses() {
+  const servers = ids.map(() => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => server.address().port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${ports[at]}`]));
 }
-writeFileSync(join(import.meta.dirname, `${commit}.json`), `${JSON.stringify(recordings, undefined, 2)}\n`);
+
+const recorders = {
+  simplefile: (directory) => recordStore(setups.simplefile, directory),
+  level: (directory) => recordStore(setups.level, directory),
+  embedded: (directory) => recordStore(setups.embedded, directory),
+  tables: recordTables,
+  async rows(directory) {
+    const rows = {};
+    for (const setup of rowSetups) rows[setup] = await recordRows(library, setup, join(directory, setup));
+    return rows;
+  },
+  cluster: async (directory) => recordCluster(library, directory, await freeAddresses()),
+  scratch: (directory) => recordScratch(library, directory),
+  joint: (directory) => recordJoint(library, directory),
+  archive: (directory) => recordArchive(library, directory),
+};
+for (const name of Object.keys(applications)) recorders[name] = (directory) => recordReplay(library, name, directory);
+
+const file = join(import.meta.dirname, `${commit}.json`);
+const recordings = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+for (const [kind, record] of Object.entries(recorders)) {
+  if (kind in recordings || !hasKind(commit, kind)) continue;
+  console.log(`recording ${kind}`);
+  recordings[kind] = await record(join(scratch, kind));
+  writeFileSync(file, `${JSON.stringify(recordings, undefined, 2)}\n`);
+}
 // The clients are still open.
 process.exit();

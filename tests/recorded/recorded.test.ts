@@ -21,7 +21,7 @@ let directory: string;
 beforeEach(() => void (directory = temporaryDirectory()));
 
 describe.each(Object.entries(storages))('%s data written by commit 1d222dd', (name, makeStorage) => {
-  beforeEach(() => unpack(JSON.parse(readFileSync(new URL(`${name}.json`, import.meta.url), 'utf8')), directory));
+  beforeEach(() => void unpack(JSON.parse(readFileSync(new URL(`${name}.json`, import.meta.url), 'utf8')), directory));
 
   it('opens without repairs, with its term, vote, log, members and snapshot', async () => {
     const storage = makeStorage(directory);

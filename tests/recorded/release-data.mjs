@@ -1,7 +1,5 @@
 // Shared by record-release.mjs, which passes in the packages of a release, and the test, which passes in the current ones.
-
-/** @type {(bytes: Uint8Array) => string} */
-const text = (bytes) => Buffer.from(bytes).toString();
+import { logsCommands, text } from './library.mjs';
 
 /**
  * Describes the store with one line per key, lease and change in the watch history. Includes only what every recorded
@@ -36,6 +34,7 @@ export async function contentsOf(kv) {
  */
 export function notebook({ defineStateMachine, structuredCodec }) {
   const create = defineStateMachine({
+    ...logsCommands,
     codec: structuredCodec(),
     initial: { total: 0n, notes: /** @type {Map<string, Date>} */ (new Map()) },
     commands: {

@@ -6,11 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pack, unpack } from './directories.mjs';
 
 /**
- * @typedef {object} Library
- * @property {typeof import('@raft/core')} core
- * @property {typeof import('@raft/embedded').joinCluster} joinCluster
- * @property {typeof import('@raft/storage-file').fileStorage} fileStorage
- * @property {typeof import('@raft/transport-memory').memoryNetwork} memoryNetwork
+ * @typedef {import('./library.mjs').Library} Library
  *
  * @typedef {object} Member
  * @property {import('@raft/core').RaftNode<any, any, any, any>} node
@@ -28,9 +24,6 @@ import { pack, unpack } from './directories.mjs';
  * @typedef {import('@raft/core').Table<any>} Table
  * @typedef {{ notes: Table, reminders: Table }} Db
  */
-
-/** The last release without `replicate`. */
-export const lastWithoutRows = '4859fef8';
 
 /** A node with each kind of codec, and `joinCluster` with the default one. */
 export const rowSetups = /** @type {const} */ (['json', 'structured', 'custom', 'embedded']);

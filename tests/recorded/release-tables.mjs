@@ -1,4 +1,5 @@
 // The tables that record-release.mjs writes with the packages of a release, and that the test reads with the current ones.
+import { logsCommands } from './library.mjs';
 
 /** @typedef {{ user: string, price: number, placedAt: number, cancelAt?: number }} Order */
 
@@ -50,9 +51,10 @@ export function shops({ defineTables, table }) {
     },
   };
 
-  const shop = defineTables({ version: 1, tables, commands, queries, alarms: { orders } });
+  const shop = defineTables({ ...logsCommands, version: 1, tables, commands, queries, alarms: { orders } });
   /** Makes the pending alarms due. */
   const nextShop = defineTables({
+    ...logsCommands,
     version: 2,
     previous: shop,
     tables,

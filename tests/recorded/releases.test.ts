@@ -11,9 +11,9 @@ import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryNetwork } from '@raft/transport-memory';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { read } from '../repo/files.js';
 import { releases } from '../support/releases.js';
 import { unpack } from './directories.mjs';
+import { recordingOf, releasesWith } from './recordings.js';
 import { contentsOf, notebook } from './release-data.mjs';
 import { shops } from './release-tables.mjs';
 
@@ -64,23 +64,20 @@ async function startEmbedded<Embedded extends Pick<Cluster, 'ready' | 'close'>>(
   return cluster;
 }
 
-const recordingsOf = (commit: string) => JSON.parse(read(`tests/recorded/${commit}.json`)) as Record<string, Recording>;
-
 // recorded.test.ts covers command version 0.
 describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data of $commit', (release) => {
-  const recordings = recordingsOf(release.commit);
   const hasVersion2 = release.commandVersion >= 2;
   const startApp = async () => startEmbedded(joinCluster({ ...member, directory, stateMachine: notebook(core) }));
 
-  describe.each(['simplefile', 'level', 'embedded'])('%s', (name) => {
-    const { files, snapshotIndex, lastIndex, sessions, contents } = recordings[name]!;
+  describe.each(['simplefile', 'level', 'embedded'] as const)('%s', (name) => {
+    const { files, snapshotIndex, lastIndex, sessions, contents } = recordingOf<Recording>(release.commit, name);
     const hasApp = name === 'embedded' && hasVersion2;
     const makeStorage = (): Storage => (name === 'level' ? levelStorage({ directory }) : fileStorage({ directory }));
     const start = async (): Promise<Pick<Cluster, 'node' | 'kv'>> => {
       if (name !== 'embedded') return startStore(makeStorage());
       return hasApp ? startApp() : startEmbedded(joinCluster({ ...member, directory }));
     };
-    beforeEach(() => unpack(files, directory));
+    beforeEach(() => void unpack(files, directory));
 
     it('opens without repairs, with a snapshot in the formats of the release and log entries after it', async () => {
       const storage = makeStorage();
@@ -143,7 +140,7 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
 
   if (!hasVersion2) return;
   it("restores the application's state machine from the snapshot and the log", async () => {
-    unpack(recordings['embedded']!.files, directory);
+    unpack(recordingOf<Recording>(release.commit, 'embedded').files, directory);
     const { app } = await startApp();
     expect(await app.read(['notes'])).toEqual([
       ['snapshot', new Date(0)],
@@ -154,12 +151,10 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
   });
 });
 
-const commits = releases.map(({ commit }) => commit);
-
-describe.each(commits.slice(commits.indexOf('8c03929e')))('tables of %s', (commit) => {
-  const { files, snapshotIndex, contents } = recordingsOf(commit)['tables']!;
+describe.each(releasesWith('tables'))('tables of %s', (commit) => {
+  const { files, snapshotIndex, contents } = recordingOf<Recording>(commit, 'tables');
   const { shop, nextShop } = shops(core);
-  beforeEach(() => unpack(files, directory));
+  beforeEach(() => void unpack(files, directory));
 
   it('have the same rows, times, index order and cursors after replaying the log on the snapshot', async () => {
     const { app, node } = await startEmbedded(joinCluster({ ...member, directory, stateMachine: shop }));

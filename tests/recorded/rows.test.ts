@@ -1,19 +1,12 @@
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import * as core from '@raft/core';
-import { joinCluster } from '@raft/embedded';
 import { fileStorage } from '@raft/storage-file';
-import { memoryNetwork } from '@raft/transport-memory';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
-import { releases } from '../support/releases.js';
 import { unpack } from './directories.mjs';
-import { lastWithoutRows, outcomeOf, recordRows, rowSetups, startRows } from './release-rows.mjs';
+import { library, recordingOf, releasesWith, thisCheckout } from './recordings.js';
+import { outcomeOf, recordRows, rowSetups, startRows } from './release-rows.mjs';
 import type { RowSetup, RowsRecording } from './release-rows.mjs';
-
-const library = { core, fileStorage, joinCluster, memoryNetwork };
-const commits = releases.map(({ commit }) => commit);
 
 /** What the entries of each setup must contain, so that the recording covers the whole format. */
 const inEveryLog = [
@@ -50,13 +43,13 @@ async function storedIn(directory: string, { lastIndex, snapshotIndex }: RowsRec
   }
 }
 
-// Recording this checkout too shows that the next release's recording will be complete.
-describe.each([...commits.slice(commits.indexOf(lastWithoutRows) + 1), 'this checkout'])('rows of %s', (source) => {
+describe.each([...releasesWith('rows'), thisCheckout])('rows of %s', (source) => {
   it.for(rowSetups)('are rebuilt from the snapshot and the log: %s', async (setup) => {
     const scratch = temporaryDirectory();
-    const recording: RowsRecording = commits.includes(source)
-      ? JSON.parse(read(`tests/recorded/${source}.json`)).rows[setup]
-      : await recordRows(library, setup, scratch);
+    const recording: RowsRecording =
+      source === thisCheckout
+        ? await recordRows(library, setup, scratch)
+        : recordingOf<Record<RowSetup, RowsRecording>>(source, 'rows')[setup];
     const directory = join(scratch, 'recorded');
     unpack(recording.files, directory);
 
