@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { realTime } from '@raft/core/internal';
 import { joinCluster } from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
+import { listOnceRuns } from '@raft/kv/internal';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
@@ -135,11 +136,25 @@ it('prefers the data of a release that ignored a scratch directory and wrote nex
   expect([keys['log/plain'], keys['log']]).toEqual(['second', undefined]);
 });
 
-// f5570e83 wrote the key at the revision `from`, and stopped. 3c7cd8d6 then changed the key, and took a snapshot. That release
+// f5570e83 wrote the key at the revision `from`, and stopped. 8f5d5e07 then changed the key, and took a snapshot. That release
 // copies the watch history from the snapshot that it restored, so the copy lacks the change.
 it('reports a gap instead of using a watch history that is older than its snapshot', async () => {
   const { files, from } = JSON.parse(read('tests/recorded/stale-history.json'));
   await using member = await start({ features: ['app'] }, { id: '1', directory: unpack(files, temporaryDirectory()) });
   expect(await keysOf(member.kv)).toEqual({ key: 'after the rollback' });
   await expect(member.kv.changes({ key: 'key' }, from)).rejects.toMatchObject({ code: 'RAFT_HISTORY_GONE' });
+});
+
+it('lists the runs of once that 1eaaa8ee recorded as one word', async () => {
+  const directory = unpack(recordingOf<ScratchRecording>('1eaaa8ee', 'embedded').files, temporaryDirectory());
+  await using member = await start({}, { id: '1', directory, peers: { 1: (await freeAddresses())['1']! } });
+  const { kv } = member;
+  // That release leaves this after a crash in a job with `ifInterrupted: 'skip'`.
+  await kv.set('__once/interrupted', 'started', patient);
+  const { items } = await listOnceRuns((prefix, _after, limit) => kv.listPage(prefix, { limit, ...patient }), 10);
+  expect(items).toEqual([
+    { name: 'interrupted', record: { outcome: 'started' } },
+    { name: 'log/once', record: { outcome: 'completed' } },
+    { name: 'snapshot/once', record: { outcome: 'completed' } },
+  ]);
 });

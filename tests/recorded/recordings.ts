@@ -33,6 +33,7 @@ export const thisCheckout = 'this checkout';
 export const releasesWith = (kind: Kind): string[] => commits.filter((commit) => hasKind(commit, kind));
 
 /** Throws if the release lacks the recording. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- each caller knows the shape of its kind
 export function recordingOf<Recording>(commit: string, kind: Kind): Recording {
   const recording = JSON.parse(read(`tests/recorded/${commit}.json`))[kind];
   if (recording === undefined)
