@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { realTime } from '@raft/core/internal';
 import { joinCluster } from '@raft/embedded';
@@ -37,8 +38,26 @@ beforeEach(() => {
   return () => void (realTime.wallNow = wallNow);
 });
 
+const ownPorts = new Set<number>();
+
+// A member tries the recorded addresses until it learns the new ones, and another process may be listening there.
+beforeEach(() => {
+  const connect = Reflect.get(Socket.prototype, 'connect');
+  const spy = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket, ...args: unknown[]) {
+    const [{ port }] = args.flat() as [{ port: number }];
+    if (ownPorts.has(port)) return Reflect.apply(connect, this, args);
+    process.nextTick(() => this.destroy(new Error(`port ${port} does not belong to this test`)));
+    return this;
+  });
+  return () => {
+    spy.mockRestore();
+    ownPorts.clear();
+  };
+});
+
 async function freeAddresses(): Promise<Record<string, string>> {
   const port = await freeBasePort();
+  for (const at of ids.keys()) ownPorts.add(port + at);
   return Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${port + at}`]));
 }
 
