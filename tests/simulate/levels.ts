@@ -1,10 +1,14 @@
 import { packageLevels } from '../../packages/testkit/src/simulator/batch/levels.js';
 import type { Level, Levels } from '../../packages/testkit/src/simulator/batch/levels.js';
+import { simulateRows, simulateTables, simulateVersions } from './deploys.js';
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
 import { drawOperatorProfile } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
+import { drawRowsProfile, rowsCoverage } from './rows/node.js';
+import { drawTablesProfile, tablesCoverage } from './tables/node.js';
+import { drawVersionsProfile, versionsCoverage } from './versions/node.js';
 
 const deployment = (fixed: Choices): Level => ({
   simulate: (options) => simulateDeployment(options, fixed),
@@ -14,6 +18,9 @@ const deployment = (fixed: Choices): Level => ({
 
 export const levels: Levels = {
   ...packageLevels,
+  'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
+  'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
+  rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
   directory: deployment({ storage: 'directory' }),

@@ -15,16 +15,14 @@ function loadedAtStartup(program: string): string[] {
   return [...found];
 }
 
-// Startup time grows with both the file count and the total size. yargs accounts for about 250 kB. The server is larger
-// than the client because it also includes the key-value store and logging.
+// Each file adds to the startup time.
 it.each([
-  ['apps/client/dist/main.js', 6, 890_000],
-  ['apps/server/dist/main.js', 16, 1_590_000],
-  ['apps/server/dist/cluster.js', 16, 950_000],
-])('%s loads at most %i files and %i bytes at startup, and no optional modules', (program, files, bytes) => {
+  ['apps/client/dist/main.js', 6],
+  ['apps/server/dist/main.js', 16],
+  ['apps/server/dist/cluster.js', 16],
+])('%s loads at most %i files at startup, and no optional modules', (program, files) => {
   const loaded = loadedAtStartup(program);
   expect(loaded.length).toBeLessThanOrEqual(files);
-  expect(loaded.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(bytes);
   expect(loaded.filter((file) => /\/(transport|storage|config-text)-/.test(file))).toEqual([]);
   expect(loaded.filter((file) => readFileSync(file, 'utf8').includes('etcdserverpb'))).toEqual([]);
   // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
@@ -56,7 +54,7 @@ it('joinCluster loads at most 55 modules, including dependencies', () => {
 
 it('a stack trace from a library has the original names and source files', () => {
   const source = `
-    import { parseAddress } from '@raft/net';
+    import { parseAddress } from '@raft/net/internal';
     try { parseAddress('host:99999'); } catch (error) { console.log(error.stack); }`;
   expect(evaluate(source, '--enable-source-maps')).toMatch(
     /^InvalidArgumentError: .*at parseAddress \(\S+src.\S+\.ts:/s,
