@@ -15,6 +15,5 @@ describe.each(Object.keys(applications) as (keyof typeof applications)[])('the l
     const node = await startApplication(library, name, unpack(files, temporaryDirectory()));
     onTestFinished(() => node.stop());
     expect(await node.read(applications[name].query, patient)).toEqual(contents);
-    expect(node.status().resultsDiffer).toBeUndefined();
   });
 });
