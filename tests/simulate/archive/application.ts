@@ -166,7 +166,7 @@ export function define(releases: Releases, version: number, runs: Run[]): Defini
   // The tables depend on the seed, so the compiler cannot check this definition.
   return (defineTables as (options: unknown) => unknown)({
     version,
-    replicate: 'rows',
+    logArguments: ['run'],
     codec: { json: undefined, structured: structuredCodec(), custom: customCodec }[codecOf(releases, version)],
     tables: Object.fromEntries(names.map((name) => [name, table()])),
     previous: migration && define(releases, version - 1, runs),

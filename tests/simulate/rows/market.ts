@@ -131,7 +131,7 @@ export const codecs: Readonly<Record<'json' | 'structured' | 'custom', Codec<unk
 
 /** What all releases of a run have in common. */
 export interface Plan {
-  /** The versions with `replicate: 'rows'`. */
+  /** The versions that log rows. */
   readonly rowVersions: readonly number[];
   readonly codec: keyof typeof codecs;
 }

@@ -34,13 +34,7 @@ const ALARMS_MS = 30_000;
 /** In maximum election timeouts. */
 const SLOWEST_RUN = 2.5;
 const FINAL_RELEASE: Release = { version: NEWEST, fee: 0, hasIndex: true, hasNotes: true };
-const UNEXPECTED_EVENTS = new Set<unknown>([
-  'alarm_failed',
-  'change_not_stored',
-  'command_not_deterministic',
-  'index_failed',
-  'migration_failed',
-]);
+const UNEXPECTED_EVENTS = new Set<unknown>(['alarm_failed', 'change_not_stored', 'index_failed', 'migration_failed']);
 
 const situations = [
   ...modelSituations,
