@@ -24,6 +24,7 @@ export const flags = {
   callers: counts([1, 64], 'numbers of concurrent callers'),
   rounds: count(5, 'measurements of each build'),
   seconds: positive(0.3, 'CPU time of each measurement'),
+  'warm-up': positive(2, 'seconds of CPU time before the first round'),
 };
 
 /** @type {(values: import('./harness/flags.mjs').Values<typeof flags>, directory: string) => Promise<import('./harness/report.mjs').Report>} */
@@ -37,7 +38,7 @@ export async function run(values, directory) {
         /** @type {Record<string, number[]>} */
         const micros = {};
         const ratios = [];
-        for (const { call } of nodes) await call('propose', { callers, seconds: 4 * values.seconds });
+        for (const { call } of nodes) await call('propose', { callers, seconds: values['warm-up'] });
         for (let round = 0; round < values.rounds; round++) {
           for (const { call, name } of rotated(nodes, round)) {
             const perCommand = await call('propose', { callers, seconds: values.seconds });

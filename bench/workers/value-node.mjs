@@ -53,6 +53,9 @@ const node = await startNode({
   logger() {},
 });
 
+/** JSON cannot hold a Map. */
+const plain = shape === 'dictionary' || shape === 'bare' ? Object.fromEntries(byId()) : users;
+
 let sent = 0;
 function visit() {
   const at = (sent++ * 7919) % records;
@@ -88,7 +91,7 @@ const commands = {
   },
   /** @param {number} seconds */
   stringify: (seconds) =>
-    measure(seconds, (runs) => Array.from({ length: runs }, () => JSON.stringify(users).length), 1),
+    measure(seconds, (runs) => Array.from({ length: runs }, () => JSON.stringify(plain).length), 1),
 };
 
 serve(commands);

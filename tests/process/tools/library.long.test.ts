@@ -27,7 +27,10 @@ test('the library benchmark builds and runs hashicorp/raft', options, async ({ s
 });
 
 test('the values benchmark runs commands on each shape', options, async () => {
-  const results = await runBenchmark('values', '--rounds 1 --seconds 0.05 --records 10 --callers 2'.split(' '));
+  const results = await runBenchmark(
+    'values',
+    '--rounds 1 --seconds 0.05 --warm-up 0.05 --records 10 --callers 2'.split(' '),
+  );
   expect(results).toMatchObject(
     ['counter', 'objects', 'array', 'dictionary', 'bare', 'map', 'custom'].map((shape) => ({
       shape,

@@ -211,7 +211,11 @@ test('a deletion removes an object that logged commands have left on other membe
 });
 
 test('the fast copy of a state agrees with the codec, or leaves the state to it', () => {
-  const anyTree = fc.oneof(trees, fc.jsonValue({ maxDepth: 3 }));
+  const filler = Array.from({ length: 70 }, (_, at) => [`k${at}`, at]);
+  const dictionary = fc
+    .jsonValue({ maxDepth: 1 })
+    .map((value) => Object.fromEntries([...filler, ['__proto__', value]]));
+  const anyTree = fc.oneof(trees, fc.jsonValue({ maxDepth: 3 }), dictionary);
   let copies = 0;
   fc.assert(
     fc.property(anyTree, edits, (tree, changes) => {

@@ -143,6 +143,9 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
   const pending: Promise<unknown>[] = [];
   const finishCalls = () => t.run(Promise.all(pending.splice(0)));
 
+  const lookEverywhere = (key: string): Promise<Seen[]> =>
+    t.run(Promise.all(ids.map((id) => t.node(id).read(['look', key]))));
+
   function propose(id: string, key: string): void {
     const [call, throws] = [calls++, below(6) === 0];
     const { seen, absent } = records.get(key)!;
@@ -172,7 +175,7 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
     await t.clock.advance(3000);
     expect([...unexpected, ...t.errors()]).toEqual([]);
     for (const [key, { seen, absent }] of records) {
-      const final: Seen[] = await t.run(Promise.all(ids.map((id) => t.node(id).read(['look', key]))));
+      const final = await lookEverywhere(key);
       expect(final).toEqual(ids.map(() => final[0]));
       const plain = app.plainRun(final[0]![0]);
       for (const [last, description] of [...seen, ...final]) expect(description).toBe(plain.descriptions.get(last));
@@ -212,8 +215,8 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
       pending.push(t.node(id).propose([kind === 'defineObjects' ? '$delete' : 'remove', key]));
       propose(id, key);
       await finishCalls();
-      const [last]: Seen = await t.run(t.node(id).read(['look', key]));
-      expect(app.plainRun(last).calls.length).toBeLessThanOrEqual(1);
+      // This also waits for all members, whose local reads could otherwise see the deleted value.
+      for (const [last] of await lookEverywhere(key)) expect(app.plainRun(last).calls.length).toBeLessThanOrEqual(1);
     },
   ];
   // Each step occurs at least once.

@@ -2,6 +2,9 @@ import { MAX_RECURSION } from '../../serializer/limits.js';
 import { MARK } from '../../serializer/marks.js';
 import { isObject, ownKeys } from '../../serializer/objects.js';
 
+/** An object with more keys is copied as a hash table. V8 would otherwise create a hidden class for each key, at twice the cost. */
+const MAX_RECORD_KEYS = 64;
+
 /**
  * Copies a state whose encoding is its plain JSON, as most are. That is faster than the codec's checks, and the next command need not
  * parse the text. Returns undefined for any other state, so the format and its errors are defined only in `Marker`.
@@ -16,17 +19,21 @@ export function copyPlainState(value: unknown, seen: Set<object> = new Set(), de
   // An array's length is a property too.
   if (isArray && (Reflect.ownKeys(value).length !== length + 1 || !descriptorOf(value, 'length')!.writable))
     return undefined;
+  const isDictionary = !isArray && length > MAX_RECORD_KEYS;
   // Spreading keeps `__proto__` as an own property, so the assignment below sets that and not the prototype.
-  const copy = (isArray ? [...value] : { ...value }) as Record<PropertyKey, unknown>;
+  const copy = (isDictionary ? Object.create(null) : isArray ? [...value] : { ...value }) as Record<
+    PropertyKey,
+    unknown
+  >;
   for (let at = 0; at < length; at++) {
     const key = keys === undefined ? at : keys[at]!;
     const property = descriptorOf(value, key);
     if (typeof key === 'symbol' || !(property?.writable && property.enumerable && property.configurable))
       return undefined;
-    if (isPlainPrimitive(property.value)) continue;
+    if (!isDictionary && isPlainPrimitive(property.value)) continue;
     if ((copy[key] = copyPlainState(property.value, seen, depth + 1)) === undefined) return undefined;
   }
-  return copy;
+  return isDictionary ? Object.setPrototypeOf(copy, Object.prototype) : copy;
 }
 
 const descriptorOf = Object.getOwnPropertyDescriptor;
