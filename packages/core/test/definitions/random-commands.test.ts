@@ -135,6 +135,7 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
   const options = { random: seededRandom(seed), snapshotThresholdEntries: pick([20, 60, 1000]), retainedEntries: 3 };
   const t = await startRows(current(), ids, options);
   app.now = () => t.clock.now();
+  t.network.setFaults({ delayMs: { min: 2, max: 2 } });
 
   const keys = kind === 'defineStateMachine' ? [''] : ['a', 'k/\0😀'];
   /** By key: results, rejections and reads, and the calls that must not take effect. */
@@ -160,10 +161,12 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
     pending.push(proposal.then((result) => (acknowledged++, seen.push(result)), onError));
   }
 
-  /** Starts some commands, and reads while they are uncommitted. */
+  /** Starts commands while earlier ones are being committed, and then reads. */
   async function burst(members: readonly string[] = ids): Promise<void> {
-    for (let left = 1 + below(8); left > 0; left--) propose(pick(members), pick(keys));
-    for (let turns = below(5); turns > 0; turns--) await t.clock.turn();
+    for (let left = 1 + below(8); left > 0; left--) {
+      propose(pick(members), pick(keys));
+      if (below(2) === 0) await t.clock.advance(below(4));
+    }
     const key = pick(keys);
     const read = t.node(pick(members)).read(['look', key], { level: 'local' });
     records.get(key)!.seen.push(await t.run(read));
