@@ -67,9 +67,7 @@ it.each([{}, { version: 1 }, { replicate: 'commands' }] as const)(
         expect([rejection.code, shapeOf(rejection.cause)]).toEqual(['RAFT_COMMAND_REJECTED', expected]);
       }
       expect(shapeOf(await errorOf(client.read(['raise', name])))).toEqual(expected);
-      const reported = await new Promise((onError) =>
-        closedAfterTest({ close: client.subscribe(['raise', name], () => {}, { onError }) }),
-      );
+      const reported = await new Promise((onError) => void client.subscribe(['raise', name], () => {}, { onError }));
       expect(shapeOf(reported)).toEqual(expected);
     }
   },
@@ -80,7 +78,7 @@ it('tells a client of the previous release what it expects of a query that throw
   expect(proto).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', causeCodeString: 'FORM' });
 });
 
-it.each([undefined, Uint8Array.of(0xff)])('keeps the outcome and the code if the details are %j', (thrown) => {
+it.each([null, Uint8Array.of(0xff)])('keeps the outcome and the code if the details are %j', (thrown) => {
   const { error } = errorFrom({ code: 'RAFT_COMMAND_REJECTED', message: 'no', causeCodeNumber: 7, thrown });
   expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', message: 'no', cause: { code: 7 } });
 });

@@ -25,11 +25,12 @@ export function failureKey(value: unknown): string {
 export const isStackOverflow = (error: unknown): boolean =>
   isInstance(error, RangeError) && /^Maximum call stack size exceeded\.?$/.test(error.message);
 
-function attempt<T>(read: () => T): T | undefined {
+/** For reading or copying a thrown value, where a second error must not replace the first. */
+export function attempt<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
-    // The caller falls back to a less specific description.
+    // The caller falls back to a less specific result.
     return undefined;
   }
 }

@@ -17,7 +17,7 @@ const objects = (own: object = {}): Release => defineObjects({ ...value, ...own 
 const tables = (own: object = {}): Release =>
   defineTables({
     version: 1,
-    tables: { counters: table<Row>() },
+    tables: { counters: table<{ n: number }>() },
     commands: { add: (db, key: string) => add(db.counters.get(key) ?? db.counters.set(key, { n: 0 })) },
     queries: { get: (db, key: string) => db.counters.get(key)?.n },
     ...own,
