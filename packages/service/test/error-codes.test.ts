@@ -73,6 +73,35 @@ it.each([{}, { version: 1 }, { replicate: 'commands' }] as const)(
   },
 );
 
+it.each([
+  [{}, '{"error":"no"}', {}],
+  [{ version: 1 }, '{"error":"no","code":7}', { causeCodeNumber: 7 }],
+])(
+  'a session stores the bytes of the previous release for a logged command that throws: %j',
+  async (own, text, code) => {
+    const commands = {
+      fail(): never {
+        throw Object.assign(new TypeError('no', { cause: new Error('inner') }), { code: 7, issues });
+      },
+    };
+    const stateMachine = defineStateMachine({ ...own, replicate: 'commands', initial: {}, commands, queries: {} });
+    const node = await (await startCluster(stateMachine, { bootstrap: { 1: '1' } })).leader();
+    const rejection = await errorOf(node.propose(['fail']));
+    expect(new TextDecoder().decode(stateMachine().resultCodec!.encode(rejection as never))).toBe(text);
+    const stored = { code: 'RAFT_COMMAND_REJECTED', message: 'no', maybeDone: true, ...code };
+    expect(errorToProto(rejection, true)).toStrictEqual(stored);
+  },
+);
+
+it('a session of cluster.app stores the details of a rejection that the log holds', async () => {
+  const stateMachine = defineStateMachine({ initial: {}, commands: { raise }, queries: {} });
+  const node = await (await startCluster(stateMachine, { bootstrap: { 1: '1' } })).leader();
+  for (const name of ['text', 'nested'] as const) {
+    const stored = errorToProto(await errorOf(node.propose(['raise', name])), true);
+    expect(shapeOf(errorFrom(stored).error.cause)).toEqual(shapeOf(throwers[name]()));
+  }
+});
+
 it('tells a client of the previous release what it expects of a query that throws', () => {
   const proto = errorToProto(new QueryThrewError('the query failed: invalid', throwers.getter()));
   expect(proto).toMatchObject({ code: 'RAFT_INVALID_ARGUMENT', causeCodeString: 'FORM' });
