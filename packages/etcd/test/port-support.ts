@@ -21,7 +21,7 @@ import { decode, encode } from '../src/wire/protobuf.js';
 import { PutRequest } from '../src/wire/schema.js';
 
 /** Starts node 1. With more than one voter, it never finds a leader. */
-export async function startStore(voters = ['1'], bootstrapFromClock = false): Promise<KvNode> {
+export async function startStore(voters = ['1'], bootstrapFromClock = false, automatic = 3): Promise<KvNode> {
   const standalone = voters.length === 1;
   const node = await startNode({
     id: '1',
@@ -30,6 +30,7 @@ export async function startStore(voters = ['1'], bootstrapFromClock = false): Pr
     storage: memoryStorage(),
     transport: Object.assign(memoryNetwork().transport({ nodeId: '1' }), { standalone }),
     stateMachine: new KvStateMachine(),
+    commandVersions: { ...new KvStateMachine().commandVersions, automatic },
     heartbeatIntervalMs: 10,
     // A leader steps down when its event loop stalls for an election timeout, which must not happen on a busy machine.
     electionTimeoutMs: standalone ? { min: 10_000, max: 20_000 } : { min: 20, max: 40 },

@@ -181,6 +181,15 @@ describe('the connecting side', () => {
     expect(server.connections.every(({ frames }) => frames.every(({ kind }) => kind === FrameKind.hello))).toBe(true);
   });
 
+  test('says that a peer is too old, even if its absence would not be worth a warning', async () => {
+    const server = await rawServer({ nodeId: '2', maxEnvelopeBytes: 0 });
+    const { transport } = await world.start({ nodeId: '1', logger: log.logger });
+    transport.setPeers('g', new Map([['2', server.address]]), undefined, () => true);
+    await until(() => log.at('warn').length > 0, 'a log line');
+    expect(log.at('warn')[0]).toContain('it is too old for a rolling upgrade');
+    await server.close();
+  });
+
   test('logs a rejection once per outage, not once per attempt, and so does the rejecting side', async () => {
     const others = logBook();
     const { address } = await world.start({ nodeId: '2', clusterId: 'other', logger: others.logger });

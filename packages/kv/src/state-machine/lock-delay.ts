@@ -4,7 +4,7 @@
 //
 // The only replicated state is the marker, an ordinary lease on the lock `__recovery`, whose remaining time tells the
 // time since then. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
-// it, so members of earlier versions apply the log identically.
+// it, so it cannot make replicas diverge.
 import type { LogIndex } from '@raft/core';
 import { defaultLeaseTtlMs, markerLock, maxDelayMs } from '../limits.js';
 import type { StoreAnswer, StoreQuery } from '../types.js';

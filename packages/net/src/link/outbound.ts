@@ -3,7 +3,7 @@ import type { EncodedReply, Hello, HelloReply } from '@raft/proto/internal';
 import type { Limits } from '../limits.js';
 import type { EnvelopeSource } from '../peer/envelope-queue.js';
 import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';
-import { replyFailure, validateReply } from '../security/handshake.js';
+import { isReplyTooOld, replyFailure, validateReply } from '../security/handshake.js';
 import type { TlsIdentity } from '../security/tls-identity.js';
 import { dialEither } from './dial-either.js';
 import { Liveness } from './liveness.js';
@@ -56,6 +56,7 @@ export abstract class Outbound {
   #deadline: Timer;
   readonly #pingsWhenIdle: boolean;
   #failure: LinkEnd['failure'];
+  #isTooOld = false;
 
   constructor(options: DialOptions, pingsWhenIdle: boolean) {
     const { limits, hello } = options;
@@ -122,6 +123,7 @@ export abstract class Outbound {
   protected refuse(reason: string, reply?: HelloReply): void {
     this.state = 'refused';
     this.#failure = reply && replyFailure(this.options.hello, reply);
+    this.#isTooOld = reply !== undefined && isReplyTooOld(this.options.hello, reply);
     this.destroy(reason);
   }
 
@@ -131,6 +133,12 @@ export abstract class Outbound {
     this.state = 'closed';
     this.#deadline.cancel();
     this.liveness?.stop();
-    this.options.closed({ ...end, opened, refused, failure: this.#failure ?? end.failure });
+    this.options.closed({
+      ...end,
+      opened,
+      refused,
+      failure: this.#failure ?? end.failure,
+      ...(this.#isTooOld && { isTooOld: true }),
+    });
   }
 }

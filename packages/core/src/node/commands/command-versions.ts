@@ -16,7 +16,7 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
   }
   if (supportsVersion(versions.latest, version)) return version;
   throw new CommandVersionError(
-    `the command has version ${describeVersion(version)}, but this node only supports up to version ${describeVersion(versions.latest)}; upgrade it, or raise its commandVersions.latest`,
+    `the command has version ${describeVersion(version)}, but this node only supports up to version ${describeVersion(versions.latest)}; upgrade it, or remove its command version limit`,
   );
 }
 
