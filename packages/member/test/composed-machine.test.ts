@@ -90,7 +90,7 @@ it('stores a rejection with its code, for the retry of a session', async () => {
   }
   const machine = await start(defineStateMachine({ initial: {}, commands: { add }, queries: {} })());
   const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
-  const stored = machine.resultCodec.decode(machine.resultCodec.encode(results[0]!)) as { response: Uint8Array };
+  const stored = machine.resultCodec.decode(machine.resultCodec.encode(results[0])) as { response: Uint8Array };
   const { error } = errorFrom(kvV1.Response.decode(stored.response).error!);
   expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', cause: { message: 'no', code: 'SOLD_OUT' } });
 });
