@@ -24,7 +24,7 @@ export const flags = {
   callers: counts([1, 64], 'numbers of concurrent callers'),
   rounds: count(5, 'measurements of each build'),
   seconds: positive(0.3, 'CPU time of each measurement'),
-  'warm-up': positive(2, 'seconds of CPU time before the first round'),
+  'warm-up': positive(5, 'seconds of CPU time before the first round, which the optimizer needs'),
 };
 
 /** @type {(values: import('./harness/flags.mjs').Values<typeof flags>, directory: string) => Promise<import('./harness/report.mjs').Report>} */

@@ -17,6 +17,8 @@ type Code = (state: State) => unknown;
 
 const ids = ['1', '2', '3'];
 const page = (length: number): string => 'x'.repeat(length);
+/** No part of it repeats, so a patch has only one way to copy it. */
+const list = Array.from({ length: 50 }, (_, at) => at);
 const visit: Code = (state) => (state['visits'] = (state['visits'] ?? 0) + 1);
 const visits: Code = (state) => state['visits'];
 const scripts: Code[] = [];
@@ -104,7 +106,7 @@ describe.each([
   });
 
   test('the log holds a value whole at first, even if it is unchanged, and then only its changes', async () => {
-    const initial = { visits: 0, list: Array.from({ length: 50 }, (_, at) => at) };
+    const initial = { visits: 0, list };
     const t = await start(release({ initial }));
     await t.change(() => {});
     expect(t.lastWrite()).toEqual([key, [0, JSON.stringify(initial)]]);
@@ -150,10 +152,10 @@ describe.each([
   test("a snapshot holds the leader's encoding, so later patches fit", async () => {
     const salted = release({ codec: saltedCodec() });
     const t = await start(salted);
-    await t.change((state) => void (state['page'] = page(500)));
+    await t.change((state) => void (state['list'] = list));
     await t.restart(t.followers()[0], salted);
     await t.change(visit);
-    expect(await t.look((state) => state)).toEqual(ids.map(() => ({ page: page(500), visits: 1 })));
+    expect(await t.look((state) => state)).toEqual(ids.map(() => ({ list, visits: 1 })));
     await t.expectHealthy();
   });
 
