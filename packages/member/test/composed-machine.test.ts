@@ -2,8 +2,6 @@ import { Readable } from 'node:stream';
 import { defineStateMachine } from '@raft/core';
 import { versionPair } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
-import { kvV1 } from '@raft/proto';
-import { errorFrom } from '@raft/service/internal';
 import { describe, expect, it } from 'vitest';
 import { AppCall, ComposedMachine } from '../src/app/composed-machine.js';
 import type { AppMachine } from '../src/app/composed-machine.js';
@@ -84,15 +82,16 @@ describe('a survivor that joins an empty cluster', () => {
   });
 });
 
-it('stores a rejection with its code, for the retry of a session', async () => {
+it('stores the rejection of an unversioned definition without its code, as earlier releases do', async () => {
   function add(): never {
     throw Object.assign(new Error('no'), { code: 'SOLD_OUT' });
   }
-  const machine = await start(defineStateMachine({ initial: {}, commands: { add }, queries: {} })());
+  const machine = await start(
+    defineStateMachine({ replicate: 'commands', initial: {}, commands: { add }, queries: {} })(),
+  );
   const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
-  const stored = machine.resultCodec.decode(machine.resultCodec.encode(results[0])) as { response: Uint8Array };
-  const { error } = errorFrom(kvV1.Response.decode(stored.response).error!);
-  expect(error).toMatchObject({ code: 'RAFT_COMMAND_REJECTED', cause: { message: 'no', code: 'SOLD_OUT' } });
+  const stored = results.map((result) => Buffer.from(machine.resultCodec.encode(result)).toString('latin1'));
+  expect(stored).toEqual(['\x00\x01\x0a\x1d\x0a\x15RAFT_COMMAND_REJECTED\x12\x02no\x28\x01']);
 });
 
 it("copies the application's snapshot chunks and commands, whose buffer it may reuse", async () => {
