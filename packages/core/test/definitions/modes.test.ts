@@ -31,6 +31,8 @@ const kinds = [
   ['defineObjects with a version', objects, 1],
   ['defineTables', tables, 1],
 ] as const;
+/** Otherwise an empty member gets a snapshot instead of the log. */
+const noSnapshots = { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 };
 const step = /add replicate: 'commands'.*next version/;
 
 async function runsOfOneCall(t: Tickets): Promise<number> {
@@ -61,7 +63,12 @@ describe.each(kinds)('%s', (_, define, version) => {
     await t.propose('1', 'add', 'key');
     await t.clock.advance(1000);
     await (end === 'a crash' ? crash(t, '3') : t.run(t.node('3').stop()));
-    const { appends } = t.cluster.member('3').storage;
+    const { storage } = t.cluster.member('3');
+    const { appends } = storage;
+    const open = storage.open.bind(storage);
+    // The stored commit index may lag, so a replay at the start need not reach the switch.
+    storage.open = (...args) =>
+      open(...args).then((all) => ({ ...all, hardState: { ...all.hardState, commitIndex: 0 } }));
     const written = appends.length;
     await expect(t.restart('3', other)).rejects.toThrow(message);
     expect([appends.length, t.cluster.member('3').sends]).toEqual([written, []]);
@@ -77,7 +84,7 @@ describe.each(kinds)('%s', (_, define, version) => {
   ])(
     'that logs %s stops an empty member with the other mode, which gets the %s',
     async (_, source, released, other) => {
-      const t = await startTickets(released, undefined, { retainedEntries: 0 });
+      const t = await startTickets(released, undefined, source === 'log' ? noSnapshots : { retainedEntries: 0 });
       await t.propose('1', 'add', 'key');
       await t.clock.advance(1000);
       if (source === 'snapshot') for (const id of ['1', '2']) await t.run(t.node(id).snapshot());
@@ -182,13 +189,14 @@ describe('next to the previous release, which records no modes', () => {
 });
 
 test.each([single, objects])('a cluster without a version or a command already refuses rows (%#)', async (define) => {
-  const t = await startTickets(define(commands));
+  const t = await startTickets(define(commands), undefined, noSnapshots);
   await t.clock.advance(2000);
   await crash(t, '3');
   await expect(t.restart('3', define())).rejects.toThrow(step);
+  const before = t.logged('node_failed').length;
   await t.restart('3', define(), { isWiped: true });
   await t.clock.advance(3000);
-  expect(t.logged('node_failed').at(-1)).toMatchObject({ id: '3', message: expect.stringMatching(step) });
+  expect(t.logged('node_failed').slice(before)).toMatchObject([{ id: '3', message: expect.stringMatching(step) }]);
 });
 
 test('a definition without a version lists $rows as a command, so that the previous release refuses its log', async () => {
