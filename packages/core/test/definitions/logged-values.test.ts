@@ -153,7 +153,10 @@ describe.each([
     const salted = release({ codec: saltedCodec() });
     const t = await start(salted);
     await t.change((state) => void (state['list'] = list));
-    await t.restart(t.followers()[0], salted);
+    const [follower] = t.followers();
+    await t.run(t.node(follower).barrier());
+    await t.run(t.node(follower).snapshot());
+    await t.restart(follower, salted);
     await t.change(visit);
     expect(await t.look((state) => state)).toEqual(ids.map(() => ({ list, visits: 1 })));
     await t.expectHealthy();

@@ -147,8 +147,8 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
   const lookEverywhere = (key: string): Promise<Seen[]> =>
     t.run(Promise.all(ids.map((id) => t.node(id).read(['look', key]))));
 
-  function propose(id: string, key: string): void {
-    const [call, throws] = [calls++, below(6) === 0];
+  function propose(id: string, key: string, throws: boolean = below(6) === 0): void {
+    const call = calls++;
     const { seen, absent } = records.get(key)!;
     if (throws) absent.push(call);
     const onError = (error: RaftError): void => {
@@ -229,9 +229,16 @@ test.each(cases)('seed $seed: $kind with $codec agrees with a plain run', async 
     await plan.splice(below(plan.length), 1)[0]!();
     await burst();
     await finishCalls();
+    // A fault may fail any number of calls, but afterward, every member must make progress.
+    const before = acknowledged;
+    for (const id of ids) propose(id, pick(keys), false);
+    await finishCalls();
+    expect(acknowledged).toBe(before + ids.length);
   }
   await compare();
   await t.expectHealthy();
   expect(t.node('1').status().stateMachineVersion?.active).toBe(version);
-  expect(acknowledged).toBeGreaterThan(calls / 2);
+  // A delayed message would count as a leaked timer.
+  t.network.setFaults(undefined);
+  await t.clock.advance(10);
 });
