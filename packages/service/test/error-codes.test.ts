@@ -42,6 +42,7 @@ const throwers = {
   getter: () => new FormError('invalid'),
 };
 const raise = (_state: object, name: keyof typeof throwers): never => {
+  // oxlint-disable-next-line typescript/only-throw-error -- a command may throw anything.
   throw throwers[name]();
 };
 

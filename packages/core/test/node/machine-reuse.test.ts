@@ -69,8 +69,9 @@ test('nodes of different groups can share a state machine', async () => {
 
 test('a state machine that logs rows cannot be shared by groups, because it holds uncommitted writes', async () => {
   const machine = counter();
-  await using _first = await startNode({ ...optionsFor(machine), groupId: 'a' });
+  await using first = await startNode({ ...optionsFor(machine), groupId: 'a' });
   await expect(startNode({ ...optionsFor(machine), groupId: 'b' })).rejects.toThrow('in use by another group');
+  expect(await first.propose(['add', 1])).toBe(1);
 });
 
 test('a state machine can be reused when a snapshot replaces its state', async () => {
