@@ -1,13 +1,13 @@
 import { afterEach, expect, test } from 'vitest';
 import { watch } from './support/outcome.js';
-import { type Shop, shops, startShop } from './support/shop.js';
+import { type Shop, commandShops, startCommandShop } from './support/shop.js';
 
 let shop: Shop;
 afterEach(() => shop.cluster.end());
 
-async function startWithFees(fees: number[], options: Parameters<typeof startShop>[0] = {}): Promise<void> {
+async function startWithFees(fees: number[], options: Parameters<typeof startCommandShop>[0] = {}): Promise<void> {
   const ids = fees.map((_, at) => String(at + 1));
-  shop = await startShop({ ids, ...options });
+  shop = await startCommandShop({ ids, ...options });
   for (const [at, id] of ids.entries()) shop.fees[id] = fees[at];
   await shop.order();
   for (const id of ids) delete shop.fees[id];
@@ -15,7 +15,7 @@ async function startWithFees(fees: number[], options: Parameters<typeof startSho
 
 const repair = (id = '1') => shop.run(shop.node(id).check({ repair: true }));
 
-test.each(Object.entries(shops))(
+test.each(Object.entries(commandShops))(
   '%s: a repair lasts, updates subscriptions and clears the status',
   async (_, machine) => {
     await startWithFees([1, 1, 2], { machine });

@@ -58,6 +58,7 @@ export function recorder(before?: (entries: readonly Applied<string>[]) => void 
 
 const definition = defineStateMachine({
   version: 1,
+  replicate: 'commands',
   initial: { applied: [] as Applied<string>[] },
   commands: {
     record(state, entry: Applied<string>) {
