@@ -8,8 +8,11 @@ import { variants } from '../../support/tier.js';
 import { ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { AppRelease, Id } from '../support/ledger-cluster.js';
 
-function contentsOf(directory: string): Record<string, string> {
-  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+/** Hashes each file, except the one that is named `ignored`. */
+function contentsOf(directory: string, ignored?: string): Record<string, string> {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter(
+    (file) => file.isFile() && file.name !== ignored,
+  );
   const paths = files.map(({ parentPath, name }) => join(parentPath, name));
   return Object.fromEntries(paths.map((path) => [path, hash('sha256', readFileSync(path))]));
 }
@@ -32,18 +35,20 @@ it.for(
     const cluster = await LedgerCluster.start(api, { ...unchanged, checkout: await builtRelease(commit) });
     await cluster.waitForWrites();
 
-    async function upgradeAfterRefusal(id: Id): Promise<void> {
-      await cluster.stop(id);
-      const before = contentsOf(join(cluster.directory, id));
+    async function upgradeAfterRefusal(id: Id, ignored?: string): Promise<void> {
+      const before = contentsOf(join(cluster.directory, id), ignored);
       await expect(cluster.start(id, unchanged)).rejects.toThrow("add replicate: 'commands'");
-      expect(contentsOf(join(cluster.directory, id))).toEqual(before);
+      expect(contentsOf(join(cluster.directory, id), ignored)).toEqual(before);
       await cluster.start(id, commands);
       await cluster.waitForWrites();
     }
 
-    // One member has only a log, and another one a snapshot.
-    await upgradeAfterRefusal('1');
-    await cluster.member('2').call('snapshot');
+    // After a crash, the mode is only in the log. After a clean stop, it is in a snapshot.
+    expect(await cluster.member('1').call('status')).toMatchObject({ snapshotIndex: 0 });
+    await cluster.kill('1');
+    // The backend updates its superblock when it opens and closes a crashed directory.
+    await upgradeAfterRefusal('1', 'store');
+    await cluster.stop('2');
     await upgradeAfterRefusal('2');
     await cluster.replace('3', commands);
 
