@@ -13,6 +13,25 @@ const commands = {
     throw new Error('wrong password');
   },
   order() {},
+  register(...args: unknown[]) {
+    const form = args.at(-1) as { email: string };
+    const issue = {
+      message: 'invalid email',
+      input: form.email,
+      path: [{ input: form, key: 'email', value: form.email }],
+    };
+    const cause = Object.assign(new Error('invalid'), {
+      value: { ...form, added: 1 },
+      params: { originalValue: form },
+    });
+    throw Object.assign(new Error('invalid form', { cause }), {
+      issues: [issue],
+      _original: form,
+      branch: [form],
+      email: form.email,
+      value: 5,
+    });
+  },
 };
 
 describe.each([
@@ -35,6 +54,15 @@ describe.each([
     await t.run(node.propose(['order', 'ada', 2]));
     await t.run(node.propose(['order', 'ada', 'x'.repeat(256)]));
     expect(t.entries().map(([, call]) => call)).toEqual(['login', 'fail', ['order', 'ada', 2], 'order']);
+    expect(JSON.stringify(t.entries())).not.toContain(SECRET);
+  });
+
+  test("leaves a validator's copies of the arguments out of a rejection, and keeps its other properties", async () => {
+    const t = await startRows(define({}));
+    const form = { email: 'ada(at)example.com', password: SECRET };
+    const { cause } = await t.run(t.node(t.followers()[0]).propose(['register', 'ada', form])).catch((error) => error);
+    const issues = [{ message: 'invalid email', path: [{ key: 'email' }] }];
+    expect([{ ...cause }, { ...cause.cause }]).toEqual([{ issues, email: form.email, value: 5 }, { params: {} }]);
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
   });
 
