@@ -55,4 +55,8 @@ export async function run(values, directory) {
 }
 
 /** @type {(name: string, options: object) => Promise<import('../scripts/child.mjs').Child<Commands> & { name: string }>} */
-const start = async (name, options) => ({ name, ...(await startWorker('value-node', options)) });
+async function start(name, options) {
+  /** @type {import('../scripts/child.mjs').Child<Commands>} */
+  const worker = await startWorker('value-node', options);
+  return { name, ...worker };
+}

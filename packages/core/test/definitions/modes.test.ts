@@ -243,9 +243,9 @@ test('a replay skips the receipts of the previous release', async () => {
   expect([await t.propose('1', 'add', 'key'), t.errors()]).toEqual([4, []]);
 });
 
-test.each([single, objects, tables])('stopIfResultsDiffer is refused (%#)', (define) => {
-  expect(() => define({ version: 1, ...commands, stopIfResultsDiffer: true })).toThrow(
-    'stopIfResultsDiffer no longer exists',
+test('stopIfResultsDiffer is refused', () => {
+  expect(() => tables({ version: 1, ...commands, stopIfResultsDiffer: true })).toThrow(
+    'unknown field stopIfResultsDiffer',
   );
 });
 
@@ -291,6 +291,23 @@ test.each([single, objects])(
     await expect(t.restart('1', () => hiding(define()()))).rejects.toThrow('hides the codecs');
   },
 );
+
+test.each([true, false])('a wrapper that awaits before it forwards is refused (same entries: %s)', async (isSame) => {
+  const machine = single()() as Row;
+  const wrapper = {
+    ...hiding(machine),
+    codec: { encode: (call: unknown) => Buffer.from(JSON.stringify(call)), decode: machine.codec.decode },
+    async apply(entries: readonly Row[]) {
+      await Promise.resolve();
+      return machine.apply(isSame ? entries : entries.map((entry) => ({ ...entry, index: 1_000_000 })));
+    },
+  };
+  const t = await startTickets(() => wrapper, ['1']);
+  expect(await t.propose('1', 'add', 'key').catch(() => 'failed')).toBe(isSame ? 'failed' : 1);
+  expect(t.logged('node_failed')).toMatchObject(
+    isSame ? [{ message: expect.stringContaining('hides the codecs') }] : [],
+  );
+});
 
 test('a handwritten state machine may encode the calls of a definition that runs elsewhere', async () => {
   const { codec } = single()();

@@ -5,7 +5,7 @@ import { startTickets } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';
 
 let t: Tickets;
-afterEach(() => t.cluster.end());
+afterEach(() => t?.cluster.end());
 
 const PERIOD_MS = 3000;
 const nextPeriod = (time: number) => (Math.floor(time / PERIOD_MS) + 1) * PERIOD_MS;
@@ -60,6 +60,14 @@ describe.each([
     expect([t.errors()[0], failing()]).toEqual([moved, 1]);
     await t.clock.advance(20_000);
     expect([runs, failing()]).toEqual([0, 1]);
+  });
+
+  test('is refused at the start if its source reads the clock, but not for a comment or a stored date', () => {
+    const refused = [({ dueAt }: Row) => (dueAt <= Date.now() ? dueAt : undefined), () => new Date().setHours(24)];
+    for (const at of refused) expect(define(at)).toThrow(/^alarms?(\.a)?\.at reads the clock/);
+    // The test's compiler would drop a comment.
+    const commented = Object.assign(() => 1, { toString: () => '() => 1 /* Date.now() */ // new Date()' });
+    for (const at of [commented, ({ dueAt }: Row) => new Date(dueAt).getTime()]) expect(define(at)).not.toThrow();
   });
 
   test('is not reported if commands move its deadline just as it passes', async () => {

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '../../errors.js';
+import type { LogIndex } from '../../types.js';
 import type { MachineHosts } from './hosts.js';
 import { traitsOf } from './traits.js';
 
@@ -9,13 +10,18 @@ type Call = 'create' | 'encode' | 'apply';
 
 /** Rises whenever a definition encodes or applies commands. */
 export const definitionCalls: { count: number } = { count: 0 };
-/** The calls of definitions that should log rows, but that no node knows. A restore counts as `apply`. */
-export const hiddenCalls: Record<Call, number> = { create: 0, encode: 0, apply: 0 };
+/** The calls of definitions that should log rows, but that no node knows. A restore counts as `apply`. `lastIndex` is that of the latest entry. */
+export const hiddenCalls: Record<Call | 'lastIndex', number> = { create: 0, encode: 0, apply: 0, lastIndex: 0 };
 
-export function noteCall(call: Call, logsRows: boolean, hosts: MachineHosts): void {
+export function noteCall(call: Call, logsRows: boolean, hosts: MachineHosts, index: LogIndex = 0): void {
   if (call !== 'create') definitionCalls.count++;
-  if (logsRows && hosts.size === 0) hiddenCalls[call]++;
+  if (!logsRows || hosts.size > 0) return;
+  hiddenCalls[call]++;
+  if (call === 'apply') hiddenCalls.lastIndex = index;
 }
+
+/** A client's instance of a definition runs no commands, even if the factory of another state machine has created it. */
+export const noteClient = (): void => void hiddenCalls.create--;
 
 export const hiddenDefinitionError = (): InvalidArgumentError =>
   new InvalidArgumentError(

@@ -94,7 +94,6 @@ test.each([
 async function causeOf(thrown: unknown): Promise<Row> {
   const t = await startRows();
   const raise = () => {
-    // oxlint-disable-next-line typescript/only-throw-error -- a command may throw anything.
     throw thrown;
   };
   const node = t.node(t.followers()[0]);
