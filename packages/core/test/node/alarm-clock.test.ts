@@ -67,7 +67,13 @@ describe.each([
     for (const at of refused) expect(define(at)).toThrow(/^alarms?(\.a)?\.at reads the clock/);
     // The test's compiler would drop a comment.
     const commented = Object.assign(() => 1, { toString: () => '() => 1 /* Date.now() */ // new Date()' });
-    for (const at of [commented, ({ dueAt }: Row) => new Date(dueAt).getTime()]) expect(define(at)).not.toThrow();
+    const accepted = [
+      commented,
+      ({ dueAt }: Row) => new Date(dueAt).getTime(),
+      ({ dueAt }: Row) => new Date().setTime(dueAt),
+      ({ dueAt }: Row) => dueAt ?? expect.fail('pass Date.now() + ttl'),
+    ];
+    for (const at of accepted) expect(define(at)).not.toThrow();
   });
 
   test('is not reported if commands move its deadline just as it passes', async () => {

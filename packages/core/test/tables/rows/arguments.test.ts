@@ -14,22 +14,20 @@ const commands = {
   },
   order() {},
   register(...args: unknown[]) {
-    const form = args.at(-1) as { email: string };
+    const form = JSON.parse(args.at(-1) as string);
     const issue = {
-      message: 'invalid email',
-      input: form.email,
-      path: [{ input: form, key: 'email', value: form.email }],
+      message: 'invalid',
+      input: form.password,
+      received: `"${form.password}"`,
+      path: [{ input: form, key: 'email' }],
     };
-    const cause = Object.assign(new Error('invalid'), {
-      value: { ...form, added: 1 },
-      params: { originalValue: form },
-    });
+    const params = { originalValue: form, resolved: [form.password], min: 8 };
+    const cause = Object.assign(new Error('invalid'), { name: 'ValidationError', value: form, params });
+    const details = { issues: [issue, { received: 'number' }] };
     throw Object.assign(new Error('invalid form', { cause }), {
-      issues: [issue],
-      _original: form,
-      branch: [form],
-      email: form.email,
-      value: 5,
+      details,
+      branch: 'main',
+      value: { email: form.email },
     });
   },
 };
@@ -60,9 +58,11 @@ describe.each([
   test("leaves a validator's copies of the arguments out of a rejection, and keeps its other properties", async () => {
     const t = await startRows(define({}));
     const form = { email: 'ada(at)example.com', password: SECRET };
-    const { cause } = await t.run(t.node(t.followers()[0]).propose(['register', 'ada', form])).catch((error) => error);
-    const issues = [{ message: 'invalid email', path: [{ key: 'email' }] }];
-    expect([{ ...cause }, { ...cause.cause }]).toEqual([{ issues, email: form.email, value: 5 }, { params: {} }]);
+    const proposal = t.node(t.followers()[0]).propose(['register', 'ada', JSON.stringify(form)]);
+    const { cause } = await t.run(proposal).catch((error) => error);
+    const issues = [{ message: 'invalid', path: [{ key: 'email' }] }, { received: 'number' }];
+    expect({ ...cause }).toEqual({ details: { issues }, branch: 'main', value: { email: form.email } });
+    expect({ ...cause.cause }).toEqual({ name: 'ValidationError', params: { min: 8 } });
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
   });
 

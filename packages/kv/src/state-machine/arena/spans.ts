@@ -35,6 +35,7 @@ export function compareBinary(text: string, bytes: Uint8Array, start: number, en
 
 export function copySpan(bytes: Uint8Array, start: number, end: number, out: Uint8Array, at: number): void {
   if (end - start <= maxLoopBytes) for (let i = start; i < end; i++) out[at++] = bytes[i]!;
+  else if (end - start === bytes.length) out.set(bytes, at);
   else out.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), at);
 }
 
