@@ -54,6 +54,7 @@ const kindField = 3;
 const fields = 4;
 
 const deletionsPerBatch = 64;
+const maxCopiedBytes = 64 * 1024;
 
 const deletion = 0;
 const put = 1;
@@ -236,7 +237,14 @@ export class History {
    * and evictions do not affect the view.
    */
   view(after: LogIndex): HistoryView {
-    return { after, data: this.#data.view(), start: this.#startOf(this.#find(after + 1)) };
+    const start = this.#startOf(this.#find(after + 1));
+    const { end } = this.#data;
+    if (end - start > maxCopiedBytes) return { after, data: this.#data.view(), start };
+    // Most snapshots have only the latest change. After a view, the queue would have to replace every one of its chunks.
+    const [bytes, data] = [new Uint8Array(end - start), new ByteQueue()];
+    this.#data.copy(start, end, bytes, 0);
+    data.append(bytes, 0, bytes.length);
+    return { after, data, start: 0 };
   }
 
   /** Returns a history that later changes and evictions do not affect, without copying the data. Do not add to it. */
