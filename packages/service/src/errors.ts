@@ -37,7 +37,7 @@ export function resultLost(cause: RaftError): RaftError {
   return new RaftError('RAFT_RESULT_FORGOTTEN', message, { cause, maybeDone: true });
 }
 
-/** For a response that lacks a field which every supported release sends. Going on without it would give a wrong result. */
+/** For a response that lacks a field which every supported release sends. Continuing without it would give a wrong result. */
 export function serverTooOld(action: string): RaftError {
   const message = `cannot ${action}: the server is too old for this client; upgrade it, or use the client of its release`;
   return new RaftError('RAFT_CHANNEL_REFUSED', message);

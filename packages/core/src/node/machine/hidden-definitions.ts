@@ -10,7 +10,7 @@ type Call = 'create' | 'encode' | 'apply';
 
 /** Rises whenever a definition encodes or applies commands. */
 export const definitionCalls: { count: number } = { count: 0 };
-/** The calls of definitions that should log rows, but that no node knows. A restore counts as `apply`. `lastIndex` is that of the latest entry. */
+/** The calls of definitions that should log rows, but that no node knows. A restore counts as `apply`. `lastIndex` is where the latest batch began. */
 export const hiddenCalls: Record<Call | 'lastIndex', number> = { create: 0, encode: 0, apply: 0, lastIndex: 0 };
 
 export function noteCall(call: Call, logsRows: boolean, hosts: MachineHosts, index: LogIndex = 0): void {
