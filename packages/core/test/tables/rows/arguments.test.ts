@@ -13,6 +13,9 @@ const commands = {
     throw new Error('wrong password');
   },
   order() {},
+  raise(...args: unknown[]) {
+    throw args.at(-1);
+  },
   register(...args: unknown[]) {
     const form = JSON.parse(args.at(-1) as string);
     const issue = {
@@ -64,6 +67,19 @@ describe.each([
     expect({ ...cause }).toEqual({ details: { issues }, branch: 'main', value: { email: form.email } });
     expect({ ...cause.cause }).toEqual({ name: 'ValidationError', params: { min: 8 } });
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
+  });
+
+  test('also cleans bare issues and the message of a thrown object, but not what only has the same names', async () => {
+    const t = await startRows(define({}));
+    const raise = (thrown: object) =>
+      t.run(t.node(t.followers()[0]).propose(['raise', 'ada', thrown])).catch((error) => error);
+    const issue = { message: 'too short', path: ['password'] };
+    const { cause, message } = await raise({ code: 'BAD', details: [{ ...issue, context: { value: SECRET } }] });
+    expect(cause).toEqual({ code: 'BAD', details: [{ ...issue, context: {} }] });
+    expect(message).toContain('too short');
+    expect(JSON.stringify(t.entries())).not.toContain(SECRET);
+    const blocked = { branch: 'main', issues: [{ id: 7, resolved: false, value: 3 }] };
+    expect((await raise(blocked)).cause).toEqual(blocked);
   });
 
   test('refuses logArguments unless it lists commands', () => {
