@@ -15,7 +15,7 @@ it.each([
     const client = connect({
       peers: ['other'],
       connector: network.connector(),
-      stateMachine: given() as typeof counter,
+      stateMachine: given(),
     });
     onTestFinished(() => client.close());
     return { apply: (entries: readonly unknown[]) => entries.map(() => 1), query: () => 1 };

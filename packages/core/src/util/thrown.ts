@@ -35,7 +35,7 @@ export function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-function messageOf(value: unknown): unknown {
+export function messageOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (isError(value)) return attempt(() => `${value.message as unknown as string | number}`) || value.name;
   const { message, toString } = value as { message?: unknown; toString?: unknown };

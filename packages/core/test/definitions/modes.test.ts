@@ -293,7 +293,7 @@ test.each([single, objects])(
 );
 
 test.each([true, false])('a wrapper that awaits before it forwards is refused (same entries: %s)', async (isSame) => {
-  const machine = single()() as Row;
+  const machine = single()();
   const wrapper = {
     ...hiding(machine),
     codec: { encode: (call: unknown) => Buffer.from(JSON.stringify(call)), decode: machine.codec.decode },

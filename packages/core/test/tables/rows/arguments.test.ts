@@ -77,6 +77,8 @@ describe.each([
     const { cause, message } = await raise({ code: 'BAD', details: [{ ...issue, context: { value: SECRET } }] });
     expect(cause).toEqual({ code: 'BAD', details: [{ ...issue, context: {} }] });
     expect(message).toContain('too short');
+    await raise({ details: [{ ...issue, input: SECRET + 'x'.repeat(70_000) }] });
+    await raise({ issues: [{ message: 'too short', path: 'password', context: { value: SECRET } }] });
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
     const blocked = { branch: 'main', issues: [{ id: 7, resolved: false, value: 3 }] };
     expect((await raise(blocked)).cause).toEqual(blocked);
