@@ -93,7 +93,7 @@ function createMember(groupId) {
       apply: (entries) => entries.map(() => undefined),
       query: () => undefined,
       async *snapshot() {
-        yield new Uint8Array(1);
+        yield new Uint8Array(0);
       },
       async restore() {},
     },

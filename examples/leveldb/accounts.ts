@@ -13,6 +13,8 @@ const keysOf = (copy: number) => ({ gte: `${copy}/`, lt: `${copy}0` });
 export class Accounts implements StateMachine<Command, number, string, number> {
   readonly codec = json<Command>();
   readonly resultCodec = json<number>();
+  /** Each batch is one atomic write, and LevelDB gives every read a point-in-time view. */
+  readonly hasIsolatedReads = true;
   readonly #db: ClassicLevel<string, unknown>;
   /** The active copy and its applied index, in one record so that they change atomically. */
   #head: Head = { copy: 0, index: 0 };

@@ -110,7 +110,7 @@ export class Incidents {
       return this.#logger('info', 'the state machine is applying entries again', { event: 'apply_resumed' });
     this.#logger(
       'warn',
-      `the state machine is stalled after index ${appliedIndex}: applying a batch or restoring a snapshot is taking longer than an election timeout, so this node leads only if no other voter can`,
+      `the state machine is stalled after index ${appliedIndex}: applying a batch, or reading or restoring a snapshot, is taking longer than an election timeout, so this node leads only if no other voter can; for a slow snapshot, see StateMachine.hasIsolatedSnapshots`,
       { event: 'apply_stalled' },
     );
   }

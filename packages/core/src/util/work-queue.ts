@@ -17,7 +17,7 @@ export interface Work {
 
 export interface WorkQueueOptions {
   readonly minSliceMs?: number;
-  /** While this returns true, queued work waits for {@link WorkQueue.resume}. */
+  /** While this returns true, all work waits for {@link WorkQueue.resume}. */
   readonly isHeld?: () => boolean;
   readonly observer?: WorkObserver;
 }
@@ -64,7 +64,7 @@ export class WorkQueue {
 
   /** Whether new work runs synchronously. The longest step does not count, so one slow query or pause changes nothing. */
   get hasTime(): boolean {
-    return this.isEmpty && this.#spentMs - this.#longestMs < BUDGET_MS;
+    return this.isEmpty && this.#spentMs - this.#longestMs < BUDGET_MS && this.#options.isHeld?.() !== true;
   }
 
   /** Does the work synchronously while there is time, and queues the rest. */
@@ -72,6 +72,7 @@ export class WorkQueue {
     let hasMore = true;
     while (hasMore && this.hasTime) hasMore = this.#step(work);
     if (hasMore) this.#queued.add(work);
+    if (hasMore && this.isHeld) this.#hasMissedSlice = true;
     // A slice also renews the budget. Cheap work does not need that in every iteration.
     if (hasMore || this.#spentMs >= MIN_SLICE_MS) this.#schedule();
   }

@@ -76,7 +76,11 @@ for (const [how, fail] of [
     const fatal: string[] = [];
     node.on('fatal', ({ error }) => fatal.push(error.message));
 
-    const outcomes = [watch(node.propose('a')), watch(node.propose('b')), watch(node.read('never'))];
+    const outcomes = [
+      watch(node.propose('a')),
+      watch(node.propose('b')),
+      watch(node.read('never', { level: { atLeast: 9 } })),
+    ];
     await cluster.clock.settle();
 
     expect(outcomes.map((outcome) => outcome.end)).toEqual(Array(3).fill('RAFT_NODE_STOPPED'));

@@ -70,7 +70,7 @@ describe('a backup', () => {
       yield* machine.snapshot();
       await finished;
     }
-    cluster = testCluster({ ids: ['1'], options: { stateMachine: { ...machine, snapshot } } });
+    cluster = testCluster({ ids: ['1'], options: { stateMachine: { ...machine, snapshot, hasIsolatedReads: true } } });
     const { node } = await cluster.elect();
     void node.snapshot();
     await cluster.clock.advance(10);

@@ -7,6 +7,8 @@ import type { Applied, StateMachine } from '../../state-machine.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { isError } from '../../util/realms.js';
+import { ownBytesFor } from '../../util/reused-buffers.js';
+import { checkResults } from '../machine/checked-calls.js';
 import type { IndexWaits } from './index-waits.js';
 import { commandOf } from '../sessions/entries.js';
 import { outcomesOf } from '../sessions/outcomes.js';
@@ -27,7 +29,7 @@ const MAX_FETCHED_ENTRIES = 8 * MAX_BATCH_ENTRIES;
 const READ_SHARE = 4;
 
 type Machine<Command, Result> = StateMachine<Command, Result, never, unknown> & {
-  upgraded?(version: number, kind?: SwitchKind, rows?: string): void;
+  upgraded?(version: number, kind?: SwitchKind, rows?: string): unknown;
 };
 
 interface Marker {
@@ -45,10 +47,14 @@ export interface ApplierHost<Result> {
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
   /** See `MachineTraits.hasCheapCalls`. */
   readonly hasCheapCalls?: boolean | undefined;
+  /** See `MachineTraits.isBuiltIn`. */
+  readonly isBuiltIn?: boolean | undefined;
   /** See `MachineTraits.pause`. */
   readonly pause?: (() => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
   hasQueuedReads?(): boolean;
+  /** {@link Applier.blocksQueries} may have become false without a call of `applied`. */
+  queriesUnblocked?(): void;
   /** Called when a session cannot cache a result because the state machine has no `resultCodec`. */
   resultNotKept(): void;
   /** {@link Applier.waitingSince} has changed. */
@@ -71,6 +77,8 @@ export class Applier<Command, Result> {
   /** Whether the state machine is applying a batch. The `#afterBatch` tasks run when it finishes. */
   #isApplying = false;
   #afterBatch: (() => void)[] = [];
+  /** Whether the next batch is waiting for the pending queries. */
+  #isNext = false;
   /** The most recent batch that the state machine applied asynchronously. */
   #batch: Promise<unknown> | undefined;
   /** Until this time, queued reads go before the next batch. */
@@ -110,9 +118,9 @@ export class Applier<Command, Result> {
     return this.#suspectFrom !== 0;
   }
 
-  /** Whether the state machine is in the middle of a batch, as while an asynchronous `apply` waits. */
-  get isApplying(): boolean {
-    return this.#isApplying;
+  /** Whether a batch is half done, or is waiting for earlier queries. New ones would then starve it. */
+  get blocksQueries(): boolean {
+    return this.#isApplying || this.#isNext;
   }
 
   get #isPaused(): boolean {
@@ -212,7 +220,11 @@ export class Applier<Command, Result> {
   #apply(fetched: readonly Entry[]): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
     const pause = this.#host.pause?.();
-    if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) return this.#waitFor(pause.ended);
+    if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) {
+      // Otherwise, new queries could start during every read from the storage.
+      this.#fetched = fetched;
+      return this.#waitFor(pause.ended, pause.waitsFor);
+    }
     const entries = this.#endAtMarker(this.#endAtConfiguration(endBeforeHeld(batch, pause)));
     this.#check(entries);
     const isBuilding = this.#host.indexWaits?.isBuilding() === true;
@@ -225,9 +237,7 @@ export class Applier<Command, Result> {
     let firstIndex = 0;
     let lastIndex = 0;
     const collect = (commands: readonly Applied<Command>[], part: readonly Result[]): void => {
-      if (part.length !== commands.length) {
-        throw new Error(`the state machine returned ${part.length} results for ${commands.length} commands`);
-      }
+      checkResults(part, commands.length);
       for (const result of part) results.push(result);
       limit.record(part);
     };
@@ -275,16 +285,26 @@ export class Applier<Command, Result> {
     }
   }
 
-  /** This wait is not a stall. The work always ends, and another leader would soon pause in the same way. */
-  #waitFor(ended: Promise<unknown>): void {
+  /** Only an application's snapshot counts as a stall. The other work always ends. */
+  #waitFor(ended: Promise<unknown>, waitsFor?: Pause['waitsFor']): void {
     this.#isBusy = true;
+    this.#isNext = waitsFor === 'calls';
+    if (waitsFor === 'snapshot') this.#setAwaited(this.#host.clock.now());
     // Resume in a later event-loop iteration, so that a wrapper can still add its own state to the snapshot.
     void ended.then(() =>
       this.#host.clock.defer(() => {
-        this.#isBusy = false;
+        this.#isBusy = this.#isNext = false;
+        if (this.#isStopped) return;
+        if (waitsFor === 'snapshot') this.#setAwaited(Number.POSITIVE_INFINITY);
         this.advance(this.#target);
+        if (waitsFor === 'calls') this.#host.queriesUnblocked?.();
       }),
     );
+  }
+
+  #setAwaited(since: number): void {
+    this.#awaitedSince = since;
+    this.#host.waitChanged();
   }
 
   /** Adds the entry's command, if the state machine must apply one, and its session steps. */
@@ -332,7 +352,9 @@ export class Applier<Command, Result> {
   }
 
   #decode(data: Uint8Array): Command {
-    return this.#machine.codec === undefined ? (data as Command) : this.#machine.codec.decode(data);
+    const { codec } = this.#machine;
+    const bytes = this.#host.isBuiltIn === true && codec === undefined ? data : ownBytesFor(codec, data);
+    return codec === undefined ? (bytes as Command) : codec.decode(bytes);
   }
 
   #finish(entries: readonly Entry[], steps: readonly Step[], results: readonly Result[]): void {
@@ -342,8 +364,15 @@ export class Applier<Command, Result> {
     if (last?.type === EntryType.configuration) {
       this.#suspect(last.index, last.index);
       const version = decodeConfiguration(last.data).commandVersion ?? 0;
-      this.#machine.upgraded?.(version, switchKindOf(last), switchRowsOf(last));
+      const upgrading: unknown = this.#machine.upgraded?.(version, switchKindOf(last), switchRowsOf(last));
+      if (upgrading instanceof Promise)
+        return this.#await((this.#batch = upgrading), () => this.#end(entries, outcomes));
     }
+    this.#end(entries, outcomes);
+  }
+
+  #end(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void {
+    const last = entries.at(-1);
     const marker = last && this.#markerOf(last);
     if (marker !== undefined) {
       this.#afterBatch.unshift(marker.task);
@@ -368,8 +397,7 @@ export class Applier<Command, Result> {
 
   #await<T>(promise: Promise<T>, then: (value: T) => void): void {
     this.#isBusy = true;
-    this.#awaitedSince = this.#host.clock.now();
-    this.#host.waitChanged();
+    this.#setAwaited(this.#host.clock.now());
     promise
       .then((value) => {
         this.#isBusy = false;

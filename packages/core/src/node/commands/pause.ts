@@ -1,17 +1,24 @@
+import { timeOf } from '../../consensus/extensions/log-time.js';
 import { switchKindOf } from '../../consensus/extensions/version-switch.js';
+import { EntryType } from '../../types.js';
 import type { Entry } from '../../types.js';
 import { commandOf } from '../sessions/entries.js';
 
-/** A time during which the state is being encoded, and should not change. */
+/** A time during which the state is being read, and should not change. */
 export interface Pause {
   readonly ended: Promise<unknown>;
+  /** Set if the application's code is reading: pending queries or digests, or a snapshot stream. */
+  readonly waitsFor?: 'calls' | 'snapshot';
   /** Whether an encoded command has to wait. */
   holds(command: Uint8Array): boolean;
 }
 
 export function isHeld(pause: Pause, entry: Entry): boolean {
   const command = commandOf(entry);
-  return command === undefined ? switchKindOf(entry) !== undefined : pause.holds(command);
+  if (command !== undefined) return pause.holds(command);
+  if (pause.waitsFor === undefined) return switchKindOf(entry) !== undefined;
+  // A configuration can call `upgraded`, and a wrapper can read its definition's time late.
+  return entry.type === EntryType.configuration || timeOf(entry) !== undefined;
 }
 
 export function endBeforeHeld(batch: readonly Entry[], pause: Pause | undefined): readonly Entry[] {

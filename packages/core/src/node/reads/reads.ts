@@ -21,6 +21,8 @@ export interface ReadsHost<Query, Answer> {
   query(query: Query, later: (task: () => void) => void): Answer | Promise<Answer>;
   /** Whether a query is so cheap that it never waits in the queue, where it could be behind thousands of slow ones. */
   isBounded(query: Query): boolean;
+  /** Whether a query must not start now, because of a batch of commands. */
+  isBlocked(): boolean;
   isLeader(): boolean;
   notLeader(): NotLeaderError;
   /** Explains why no leader is known, or returns undefined if one is. */
@@ -190,7 +192,8 @@ export class Reads<Query, Answer> {
 
   #runQueryAt(read: Read<Query, Answer>, index: LogIndex, mayQueue: boolean): void {
     read.request = undefined;
-    if (index <= this.#host.appliedIndex()) return mayQueue ? this.#release(read) : this.#runQuery(read);
+    if (index <= this.#host.appliedIndex())
+      return mayQueue || this.#host.isBlocked() ? this.#release(read) : this.#runQuery(read);
     read.index = index;
     this.#confirmed.add(read);
   }
@@ -247,7 +250,8 @@ export class Reads<Query, Answer> {
       const reason = this.#host.noLeader() ?? `still waiting for a response from ${awaited}`;
       return new TimeoutError(`the read was not confirmed in time: ${reason}`, { reason });
     }
-    if (work !== undefined) return new TimeoutError('the read timed out behind other queries on this node; try again');
+    if (work !== undefined)
+      return new TimeoutError('the read timed out behind other queries or commands on this node; try again');
     return new TimeoutError(
       index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',
     );

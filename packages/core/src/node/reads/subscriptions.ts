@@ -1,4 +1,4 @@
-import type { Clock } from '../../clock.js';
+import type { Clock, Timer } from '../../clock.js';
 import type { Logger } from '../../logger.js';
 import type { InContext } from '../../util/async-context.js';
 import { LagReport } from '../../util/lag-report.js';
@@ -16,7 +16,7 @@ export interface SubscriptionsHost<Answer> {
   /** The async context of the state machine. */
   readonly inContext: InContext;
   readonly barrier: SubscriptionHost<Answer>['barrier'];
-  readonly isApplying: () => boolean;
+  readonly blocksQueries: () => boolean;
   /** See `Driver.query`. */
   query(query: unknown, later: (task: () => void) => void): Answer | Promise<Answer>;
 }
@@ -30,6 +30,7 @@ export class Subscriptions<Answer> {
   /** First results have their own queue, so that they do not wait for a round of reruns. */
   readonly #starts: SubscriptionQueue<Answer>;
   readonly #reruns: SubscriptionQueue<Answer>;
+  #rest: Timer | undefined;
 
   constructor(traits: MachineTraits, host: SubscriptionsHost<Answer>) {
     this.#traits = traits;
@@ -38,10 +39,11 @@ export class Subscriptions<Answer> {
     const { sharing } = traits;
     const shared = sharing && { sharing, inContext, readSets: this.#readSets, query: this.#query.bind(this) };
     // A subscription must not see the state while an asynchronous `apply` is half done.
-    const isHeld = host.isApplying;
+    const isHeld = host.blocksQueries;
     this.#starts = new SubscriptionQueue(new WorkQueue(clock, { isHeld }), shared);
     const observer = new LagReport(clock, logger);
-    this.#reruns = new SubscriptionQueue(new WorkQueue(clock, { isHeld, observer }), shared);
+    const holdsReruns = (): boolean => this.#rest !== undefined || isHeld();
+    this.#reruns = new SubscriptionQueue(new WorkQueue(clock, { isHeld: holdsReruns, observer }), shared);
   }
 
   /** Returns a subscription that has not been started. */
@@ -95,6 +97,19 @@ export class Subscriptions<Answer> {
   /** Called after each batch. Queued subscriptions that it has held up go next, or constant writes would starve them. */
   refresh(): void {
     this.#readSets.refresh();
+    this.resume();
+  }
+
+  /** Delays the reruns. Otherwise, every batch would start a slow query, for which the next one has to wait. */
+  rest(ms: number): void {
+    const { clock } = this.#host;
+    this.#rest ??= clock.setTimer(clock.now() + ms, () => {
+      this.#rest = undefined;
+      this.resume();
+    });
+  }
+
+  resume(): void {
     this.#starts.work.resume();
     this.#reruns.work.resume();
   }
@@ -112,6 +127,7 @@ export class Subscriptions<Answer> {
   }
 
   stop(): void {
+    this.#rest?.cancel();
     this.#traits.changes?.observers.delete(this.#readSets);
     for (const subscription of this.#all) subscription.stop();
     for (const queue of this.queues) queue.clear();

@@ -4,6 +4,7 @@ import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
+import { UnreadChunksError } from '../machine/checked-calls.js';
 import type { LeasedMachine } from '../machine/lease.js';
 import { readStateIndex, StaleStateError } from './format/checkpoint.js';
 import { TimeSlice } from './time-slice.js';
@@ -66,10 +67,13 @@ export async function restoreSnapshot(
     } else if (own?.isCurrent !== true) {
       if (machine.appliedIndex !== undefined) await verify(reader, clock);
       if (table.attachment !== undefined) machine.traits.attachment?.offer(table.attachment);
-      await machine.restore(body, reader.meta.index);
-      // Drain the stream to verify the final checksum, because the state machine may have stopped reading early.
-      for await (const chunk of body) void chunk;
-      machine.upgraded?.(reader.meta.configuration.commandVersion ?? 0);
+      await machine.restore(body, reader.meta.index).catch(async (error: unknown) => {
+        // It may have stored a part of the state with the snapshot's index, which the next start would trust.
+        if (error instanceof UnreadChunksError && machine.appliedIndex !== undefined)
+          await machine.restore(await unframeSnapshot(reader.chunks(), () => {}), 0);
+        throw error;
+      });
+      await machine.upgraded?.(reader.meta.configuration.commandVersion ?? 0);
     }
     table.finish();
     return { bytes: reader.size, stateIndex };

@@ -28,7 +28,8 @@ function machineOf(clock: Clock, stateBytes: number): Recorder {
     async *snapshot() {
       yield new Uint8Array(stateBytes);
     },
-    async restore() {
+    async restore(chunks) {
+      for await (const chunk of chunks) void chunk;
       restores++;
       const at = clock.now() + restoreMs;
       if (restoreMs > 0) await new Promise<void>((resolve) => Number.isFinite(at) && clock.setTimer(at, resolve));

@@ -24,7 +24,9 @@ async function start({ stateBytes = 8, onSnapshot, members, traits, ...options }
       await onSnapshot?.();
       yield new Uint8Array(stateBytes);
     },
-    async restore() {},
+    async restore(chunks: AsyncIterable<Uint8Array>) {
+      for await (const chunk of chunks) void chunk;
+    },
     ...withTraits({ ...members }, { identity: {}, isIncremental: true, ...traits }),
   });
   shop = await startShop({ ids: ['1'], machine, ...options });

@@ -1,0 +1,57 @@
+import { InvalidArgumentError } from '../../errors.js';
+import { isThenable } from '../../util/callbacks.js';
+import type { MachineTraits } from './traits.js';
+
+export class UnreadChunksError extends InvalidArgumentError {}
+
+/** Throws unless `apply` has finished every command. Waiting would not help, because the commands have already overlapped. */
+export function checkResults(results: readonly unknown[], commands: number): void {
+  if (results.length !== commands)
+    throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
+  for (const result of results) {
+    if (!isThenable(result)) continue;
+    throw new Error(
+      'apply returned a promise as the result of a command; make apply async, and await each command in a for loop (with Promise.all, the commands would still overlap)',
+    );
+  }
+}
+
+/**
+ * Calls `restore`, and succeeds only if the snapshot is intact and was read to its end, whatever `restore` has caught.
+ * This project's own formats know where they end.
+ */
+export async function restoreWhole(
+  chunks: AsyncIterable<Uint8Array>,
+  { hasStableChunks: isOwnFormat = false }: MachineTraits,
+  restore: (chunks: AsyncIterable<Uint8Array>) => unknown,
+): Promise<void> {
+  const source = chunks[Symbol.asyncIterator]();
+  let failure: { readonly error: unknown } | undefined;
+  let unreadBytes = 0;
+  const next = (): Promise<IteratorResult<Uint8Array>> =>
+    source.next().catch((error: unknown) => {
+      failure ??= { error };
+      throw error;
+    });
+  // Corrupt data can look like the end, so the checksum goes first.
+  async function finish(): Promise<void> {
+    for (let rest = await next(); rest.done !== true; rest = await next()) unreadBytes += rest.value.length;
+    if (failure !== undefined) throw failure.error;
+    if (unreadBytes > 0 && !isOwnFormat)
+      throw new UnreadChunksError(
+        `restore stopped ${unreadBytes} bytes before the end of the snapshot, so the state may be incomplete; read all chunks`,
+      );
+  }
+  const iterator: AsyncIterableIterator<Uint8Array> = {
+    next,
+    // Leaving a loop early throws inside `restore`, before it can store a partial state on disk.
+    return: () => finish().then(() => ({ done: true, value: undefined })),
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  try {
+    await restore(iterator);
+    await finish();
+  } catch (error) {
+    throw failure === undefined ? error : failure.error;
+  }
+}

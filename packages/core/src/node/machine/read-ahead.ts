@@ -1,0 +1,88 @@
+import { systemClock } from '../../clock.js';
+import type { Clock } from '../../clock.js';
+import { checkedChunk } from '../snapshots/format/framing.js';
+
+const SLICE_MS = 10;
+/** The largest chunk does not count, or a stream that has yielded its whole state at once could not reach its end. */
+const MAX_AHEAD_BYTES = 64 * 1024 * 1024;
+const MIN_BLOCK_BYTES = 1024;
+const MAX_BLOCK_BYTES = 256 * 1024;
+
+/**
+ * Copies a snapshot as fast as the state machine yields it, so that commands do not also wait for the consumer. Only the
+ * part that the consumer has not taken stays in memory. Calls `onEnd` when the state is no longer needed.
+ */
+export function readAhead(
+  source: AsyncIterable<Uint8Array>,
+  clock: Clock,
+  onEnd: () => void,
+): AsyncIterableIterator<Uint8Array> {
+  const ready: Uint8Array[] = [];
+  let wake: (() => void) | undefined;
+  let taken: (() => void) | undefined;
+  let aheadBytes = 0;
+  let isRead = false;
+  let isClosed = false;
+
+  // A slice starts in a timer of its own, so no caller can run a codec between a `yield` and the copy, and overwrite a
+  // buffer that both use. A test may not advance its own clock while it waits for a snapshot.
+  const isRealTime = clock === systemClock();
+  const nextSlice = (): Promise<void> =>
+    new Promise((resolve) => (isRealTime ? clock.setTimer(clock.now(), resolve) : clock.defer(resolve)));
+
+  async function read(): Promise<void> {
+    let block = new Uint8Array(0);
+    let used = 0;
+    let limit = MAX_AHEAD_BYTES;
+    if (isRealTime) await nextSlice();
+    let until = clock.now() + SLICE_MS;
+    for await (const given of source) {
+      if (isClosed) return;
+      const chunk = checkedChunk(given);
+      if (used + chunk.length > block.length) {
+        if (used > 0) ready.push(block.subarray(0, used));
+        wake?.();
+        const size = Math.min(Math.max(MIN_BLOCK_BYTES, 2 * block.length), MAX_BLOCK_BYTES);
+        [block, used] = [new Uint8Array(Math.max(size, chunk.length)), 0];
+      }
+      block.set(chunk, used);
+      used += chunk.length;
+      aheadBytes += chunk.length;
+      limit = Math.max(limit, MAX_AHEAD_BYTES + chunk.length);
+      while (aheadBytes > limit && !isClosed) await new Promise<void>((resolve) => (taken = resolve));
+      if (clock.now() < until) continue;
+      await nextSlice();
+      if (isClosed) return;
+      until = clock.now() + SLICE_MS;
+    }
+    if (used > 0) ready.push(block.subarray(0, used));
+  }
+
+  const reading = read().finally(() => {
+    isRead = true;
+    onEnd();
+    wake?.();
+  });
+  reading.catch(() => 'next() rethrows this error');
+  const iterator: AsyncIterableIterator<Uint8Array> = {
+    async next() {
+      while (ready.length === 0 && !isRead) await new Promise<void>((resolve) => (wake = resolve));
+      if (isRead) await reading;
+      const value = ready.shift();
+      aheadBytes -= value?.length ?? 0;
+      taken?.();
+      return value === undefined ? { done: true, value } : { done: false, value };
+    },
+    async return() {
+      const wasRead = isRead;
+      isClosed = true;
+      ready.length = 0;
+      taken?.();
+      onEnd();
+      if (!wasRead) await reading;
+      return { done: true, value: undefined };
+    },
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  return iterator;
+}
