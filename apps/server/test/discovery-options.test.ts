@@ -19,7 +19,7 @@ async function parse(args: string, env: Environment = {}): Promise<ServerOptions
 it('reads the settings from flags, the environment and a config file', async () => {
   const folder = temporaryDirectory();
   const file = join(folder, 'raft.yaml');
-  writeFileSync(file, 'discover: [a:7001, b:7001]\nremove-after: 2m\n');
+  writeFileSync(file, 'discover: [a:7001, b:7001]\nremove-after: 2m\nephemeral: true\n');
   // RAFT_PEERS is meant for raft-client.
   const env = { RAFT_CONFIG: file, RAFT_BOOTSTRAP_EXPECT: '0', RAFT_PEERS: 'a:7001' };
   expect(await parse('--voters 5 --zone east', env)).toMatchObject({
@@ -29,11 +29,22 @@ it('reads the settings from flags, the environment and a config file', async () 
 });
 
 it.each([
+  ['--ephemeral', '', true],
+  ['--storage simplefile --data /d --ephemeral', '/d', true],
+  ['--storage simplefile --data /d', '/d', false],
+])('accepts --discover with %s', async (args, directory, ephemeral) => {
+  expect(await parse(`--discover a:1 ${args}`)).toMatchObject({ directory, discovery: { ephemeral } });
+});
+
+it.each([
   ['--discover a:1 --peers 1=a:1', 'remove --peers and keep --data'],
   ['--discover a:1 --join', 'use --bootstrap-expect 0'],
   ['--discover 1=a:1', 'takes addresses without IDs'],
   ['--discover a', '--discover'],
-  ['--discover a:1 --id 1', 'remove --id'],
+  ['--discover a:1', '--discover requires --data or --ephemeral'],
+  ['--discover a:1 --storage inmemory --ephemeral=false', '--discover requires --data or --ephemeral'],
+  ['--discover a:1 --storage level --ephemeral', '--storage level requires a data directory'],
+  ['--discover a:1 --ephemeral --id 1', 'remove --id'],
   ['--discover a:1 --voters 0', 'invalid --voters'],
   ['--discover a:1 --listen a:0', '--listen'],
   ['--discover a:1 --transport inmemory', 'use grpc or tcp'],
@@ -50,8 +61,8 @@ it.each([
 
 it.each([
   ['--id 1 --peers 1=a:1', 'it requires --discover', 'east'],
-  ['--discover a:1', 'it is empty', ''],
-  ['--discover a:1', 'it must be at most 255 characters, got 256', 'z'.repeat(256)],
+  ['--discover a:1 --ephemeral', 'it is empty', ''],
+  ['--discover a:1 --ephemeral', 'it must be at most 255 characters, got 256', 'z'.repeat(256)],
 ])('with %s, ignores RAFT_ZONE with the warning that %s', async (args, reason, zone) => {
   const line = (await readFlags(program, args.split(' '), { RAFT_ZONE: zone }, '1.2.3')) as CommandLine;
   expect(readOptions(line).discovery?.zone).toBeUndefined();

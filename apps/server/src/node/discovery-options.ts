@@ -29,7 +29,7 @@ const settings = {
     defaultDescription: '1m',
   }),
   completeDiscovery: toggle('complete-discovery', 'With --discover: a node stays listed until it can never run again'),
-  ephemeral: toggle('ephemeral', 'With --discover: treat --data as a scratch directory, which can be lost'),
+  ephemeral: toggle('ephemeral', 'With --discover: the data can be lost; keep it in memory, or in a scratch --data'),
   leaveOnStop: toggle('leave-on-stop', 'With --discover: give up the membership when stopping, even with --data'),
 };
 
