@@ -2,9 +2,24 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { stateMachineSuite } from '@raft/testkit';
+import { testSuite } from '@raft/testkit/vitest';
 import { expect, onTestFinished, test } from 'vitest';
 import { temporaryDirectory } from '../../tests/support/cleanup.js';
 import { Accounts } from './accounts.ts';
+
+testSuite(
+  stateMachineSuite({
+    name: 'the accounts',
+    create() {
+      const accounts = new Accounts(temporaryDirectory());
+      onTestFinished(() => accounts.close());
+      return accounts;
+    },
+    commands: [5, -2, -9, 7, 1].flatMap((amount) => ['ada', 'bob'].map((account) => ({ account, amount }))),
+    queries: ['ada', 'bob'],
+  }),
+);
 
 test('restore frees the old state before it reads a stored snapshot, but not before it reads a backup', async () => {
   const directory = temporaryDirectory();

@@ -1,59 +1,10 @@
 import assert from 'node:assert/strict';
 import { CommandRejectedError, seededRandom, StorageError } from '@raft/core';
-import type { Applied, StateMachine } from '@raft/core';
 import { isBytes, isError, traitsOf } from '@raft/core/internal';
 import { overrideGlobals } from '../globals.js';
 import type { GlobalOverrides } from '../globals.js';
-
-type SuiteMachine = StateMachine<unknown, unknown, unknown, unknown>;
-type Entry = Applied<unknown>;
-
-export interface Fixture {
-  readonly create: () => SuiteMachine;
-  /**
-   * The commands with their log indices, which have gaps, as in a log that also holds other entry types. Each access
-   * returns new copies, because a state machine may have modified the previous ones.
-   */
-  readonly entries: readonly Entry[];
-  /** The commands as the caller passed them. */
-  readonly commands: readonly unknown[];
-  readonly queries: readonly unknown[];
-  readonly checkRejections: boolean | undefined;
-  /** Whether `entries` hold the rows from one run of each command, instead of the commands. */
-  logsRows(): boolean;
-}
-
-export interface StateMachineCase {
-  readonly name: string;
-  readonly run: (fixture: Fixture) => Promise<void>;
-}
-
-async function apply(machine: SuiteMachine, entries: readonly Entry[]): Promise<readonly unknown[]> {
-  // A node never applies an empty batch.
-  if (entries.length === 0) return [];
-  const results = await machine.apply(entries);
-  assert.equal(
-    results.length,
-    entries.length,
-    `apply returned ${results.length} results for ${entries.length} commands`,
-  );
-  return results;
-}
-
-/** Returns the result of a query, or the error that it throws, which is compared like any other result. */
-async function runQuery(machine: SuiteMachine, query: unknown): Promise<unknown> {
-  try {
-    return await machine.query(query);
-  } catch (error) {
-    return error;
-  }
-}
-
-async function runQueries(machine: SuiteMachine, { queries }: Fixture): Promise<unknown[]> {
-  const all: unknown[] = [];
-  for (const query of queries) all.push(structuredClone(await runQuery(machine, query)));
-  return all;
-}
+import { apply, collect, inChunks, indexAfter, restore, restored, runQueries, runQuery } from './fixture.js';
+import type { Entry, Fixture, StateMachineCase } from './fixture.js';
 
 /** Reduces a value to what a codec must preserve: no prototypes, no undefined fields, and only the message of an error. */
 function plain(value: unknown): unknown {
@@ -67,32 +18,9 @@ function plain(value: unknown): unknown {
   return withoutUndefined(structuredClone(value));
 }
 
-async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  for await (const chunk of chunks) {
-    assert.ok(isBytes(chunk), 'snapshot must yield Uint8Array chunks');
-    parts.push(new Uint8Array(chunk));
-  }
-  return Buffer.concat(parts);
-}
-
-async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += size) yield bytes.slice(at, at + size);
-}
-
 async function* failing(bytes: Uint8Array, error: Error): AsyncGenerator<Uint8Array> {
   yield* inChunks(bytes, 64);
   throw error;
-}
-
-/** The index of a snapshot of the first `count` commands. */
-const indexAfter = ({ entries }: Fixture, count = entries.length): number => entries[count - 1]?.index ?? 1;
-
-/** Returns a new state machine, restored from a snapshot of the first `count` commands. Default: all. */
-async function restored(fixture: Fixture, bytes: Uint8Array, size: number, count?: number): Promise<SuiteMachine> {
-  const machine = fixture.create();
-  await machine.restore(inChunks(bytes, size), indexAfter(fixture, count));
-  return machine;
 }
 
 /**
@@ -144,15 +72,6 @@ function biasedRandom(usual: 'low' | 'high'): GlobalOverrides {
 const yearsMs = 1000 * 24 * 60 * 60 * 1000;
 
 export const cases: readonly StateMachineCase[] = [
-  {
-    name: 'apply does not modify the commands',
-    async run(fixture) {
-      const { entries } = fixture;
-      const before = structuredClone(entries);
-      await apply(fixture.create(), entries);
-      assert.deepEqual(structuredClone(entries), before, 'apply modified a command');
-    },
-  },
   {
     name: 'queries see the commands as soon as apply completes',
     async run(fixture) {
@@ -239,12 +158,13 @@ export const cases: readonly StateMachineCase[] = [
     name: 'queries do not change the state',
     async run(fixture) {
       const [queried, unqueried] = [fixture.create(), fixture.create()];
-      for (const entry of fixture.entries) {
+      const copies = fixture.entries;
+      for (const [position, entry] of fixture.entries.entries()) {
         await runQueries(queried, fixture);
         const results = structuredClone(await apply(queried, [entry]));
         assert.deepEqual(
           results,
-          structuredClone(await apply(unqueried, [entry])),
+          structuredClone(await apply(unqueried, [copies[position]!])),
           'running queries changed the result of a later command',
         );
       }
@@ -302,36 +222,10 @@ export const cases: readonly StateMachineCase[] = [
       const machine = fixture.create();
       await apply(machine, fixture.entries.slice(0, half));
       const copy = await restored(fixture, await collect(machine.snapshot()), 100, half);
-      const rest = fixture.entries.slice(half);
-      const results = structuredClone(await apply(machine, rest));
-      assert.deepEqual(structuredClone(await apply(copy, rest)), results, 'the results differ');
+      const rest = (): Entry[] => fixture.entries.slice(half);
+      const results = structuredClone(await apply(machine, rest()));
+      assert.deepEqual(structuredClone(await apply(copy, rest())), results, 'the results differ');
       assert.deepEqual(await runQueries(copy, fixture), await runQueries(machine, fixture), 'the states differ');
-    },
-  },
-  {
-    name: 'a snapshot has the state at the time of the call, despite later commands',
-    async run(fixture) {
-      const half = fixture.entries.length >> 1;
-      const machine = fixture.create();
-      await apply(machine, fixture.entries.slice(0, half));
-      const then = await runQueries(machine, fixture);
-      const chunks = machine.snapshot()[Symbol.asyncIterator]();
-      // A node requests the first chunk immediately, and the rest while it keeps applying commands.
-      const first = chunks.next();
-      await apply(machine, fixture.entries.slice(half, half + 2));
-      const parts: Uint8Array[] = [];
-      const rest = fixture.entries.slice(half + 2);
-      for (let next = await first; next.done !== true; next = await chunks.next()) {
-        parts.push(new Uint8Array(next.value));
-        await apply(machine, rest.splice(0, 1));
-      }
-      await apply(machine, rest);
-      const copy = await restored(fixture, Buffer.concat(parts), 64, half);
-      assert.deepEqual(
-        await runQueries(copy, fixture),
-        then,
-        'the snapshot includes later commands or lacks earlier ones',
-      );
     },
   },
   {
@@ -351,7 +245,7 @@ export const cases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'restore rejects with the error of a corrupt snapshot, and can be retried',
+    name: 'a corrupt snapshot is not stored, and restore can be retried',
     async run(fixture) {
       const machine = fixture.create();
       await apply(machine, fixture.entries);
@@ -360,13 +254,15 @@ export const cases: readonly StateMachineCase[] = [
       await apply(copy, fixture.entries.slice(0, 2));
       for (const good of [0, bytes.length >> 1, bytes.length]) {
         const corruption = new StorageError('RAFT_STORAGE_CORRUPT', 'the snapshot is corrupt');
-        // Index 0 means that the node has not verified the snapshot.
-        const outcome = await copy.restore(failing(bytes.subarray(0, good), corruption), 0).then(
-          () => 'restored',
-          (error: unknown) => error,
-        );
         const what = `a snapshot stream that failed after ${good} of ${bytes.length} bytes`;
-        assert.ok(outcome === corruption, `restore must reject with the error of ${what}, got: ${String(outcome)}`);
+        const indexBefore = await copy.appliedIndex?.();
+        // Index 0 means that the node has not verified the snapshot.
+        await assert.rejects(restore(copy, failing(bytes.subarray(0, good), corruption), 0), corruption);
+        assert.equal(
+          await copy.appliedIndex?.(),
+          indexBefore,
+          `restore stored ${what}; do not catch errors from chunks`,
+        );
         await copy.restore(inChunks(bytes, 64), indexAfter(fixture));
         assert.deepEqual(
           await runQueries(copy, fixture),

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { buffer } from 'node:stream/consumers';
+import { setImmediate as immediate, setTimeout as delay } from 'node:timers/promises';
 import { defineObjects, defineStateMachine } from '@raft/core';
 import type { Applied, StateMachine } from '@raft/core';
 import { encodeCompareAndSet, encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
@@ -99,6 +101,46 @@ function strictMachine(): Sum {
   };
 }
 
+async function restoreUpToBracket(machine: { numbers: number[] }, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  let text = '';
+  for await (const chunk of chunks) {
+    text += Buffer.from(chunk).toString();
+    if (text.includes(']')) break;
+  }
+  machine.numbers = JSON.parse(text.slice(0, text.indexOf(']') + 1)) as number[];
+}
+
+/** Awaits in every method, and takes no views. That is correct unless it sets a flag. */
+function carelessMachine(): Sum {
+  const machine = correctMachine();
+  return {
+    ...machine,
+    async *snapshot() {
+      yield new TextEncoder().encode('[');
+      for (let at = 0; at < machine.numbers.length; at++)
+        yield new TextEncoder().encode(`${at > 0 ? ',' : ''}${machine.numbers[at]}`);
+      yield new TextEncoder().encode(']');
+    },
+    query: async (query) => [machine.query(query), await immediate(), machine.query(query)],
+    digest: () => immediate().then(() => String(machine.numbers)),
+    restore: (chunks) => restoreUpToBracket(machine, chunks).catch(() => undefined),
+  };
+}
+
+/** Publishes each batch in one step, and every read takes its view first. */
+function isolatedMachine(): Sum {
+  const machine = correctMachine();
+  return {
+    ...machine,
+    hasIsolatedReads: true,
+    apply: (entries) => immediate().then(() => machine.apply(entries)),
+    query: (query) => immediate(machine.query(query)),
+    digest: () => immediate(String(machine.numbers)),
+  };
+}
+
+testSuite(stateMachineSuite({ ...options(carelessMachine), name: 'a sum that relies on the node for isolation' }));
+testSuite(stateMachineSuite({ ...options(isolatedMachine), name: 'a sum with isolated reads' }));
 testSuite(stateMachineSuite({ ...options(strictMachine), name: 'a sum that accepts only the calls of a node' }));
 testSuite(stateMachineSuite(options(correctMachine)));
 testSuite(stateMachineSuite({ ...options(syncingMachine), name: 'a sum with sync' }));
@@ -296,21 +338,83 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
       };
     },
   ],
+  ...(['hasIsolatedSnapshots', 'hasIsolatedReads'] as const).flatMap((flag): typeof broken => [
+    [
+      `sets ${flag}, but streams its live state`,
+      /an isolated snapshot/,
+      () => ({ ...carelessMachine(), [flag]: true }),
+    ],
+    [
+      `sets ${flag}, but awaits before its digest`,
+      /an isolated digest/,
+      () => ({ ...carelessMachine(), [flag]: true }),
+    ],
+  ]),
   [
-    'includes later commands in a snapshot',
-    /state at the time of the call/,
+    'sets hasIsolatedSnapshots, but shares a buffer between its snapshot and its codec',
+    /an isolated snapshot/,
     () => {
       const machine = correctMachine();
+      const shared = Buffer.alloc(1024);
+      const encode = (text: string): Uint8Array => shared.subarray(0, shared.write(text));
       return {
         ...machine,
+        hasIsolatedSnapshots: true,
+        codec: { ...machine.codec!, encode },
         async *snapshot() {
-          yield new TextEncoder().encode('[');
-          for (let at = 0; at < machine.numbers.length; at++)
-            yield new TextEncoder().encode(`${at > 0 ? ',' : ''}${machine.numbers[at]}`);
-          yield new TextEncoder().encode(']');
+          yield encode(JSON.stringify(machine.numbers));
         },
       };
     },
+  ],
+  ...Object.entries({ 'a promise': async () => {}, 'I/O': () => immediate(), 'a timer': () => delay(1) }).flatMap(
+    ([what, pause]): typeof broken => [
+      [
+        `sets hasIsolatedReads, but awaits ${what} in the middle of a command`,
+        /an isolated query/,
+        () => {
+          const machine = correctMachine();
+          const apply = async (entries: readonly Applied<string>[]): Promise<number[]> => {
+            const results: number[] = [];
+            for (const { command } of entries) {
+              await pause();
+              results.push(machine.numbers.push(-1));
+              await pause();
+              machine.numbers[machine.numbers.length - 1] = Number(command);
+            }
+            return results;
+          };
+          return { ...machine, hasIsolatedReads: true, apply };
+        },
+      ],
+      [
+        `sets hasIsolatedReads, but awaits ${what} in the middle of a query`,
+        /an isolated query/,
+        () => {
+          const machine = correctMachine();
+          const query = async (): Promise<unknown> => [machine.query('sum'), await pause(), machine.query('all')];
+          return { ...machine, hasIsolatedReads: true, query };
+        },
+      ],
+    ],
+  ),
+  [
+    'runs its commands with Promise.all, although no two of the given ones conflict',
+    /finishes each command/,
+    () => {
+      const counts = new Map<string, number>();
+      const count = async ({ command }: Applied<string>): Promise<number> => {
+        const next = (await Promise.resolve(counts.get(command) ?? 0)) + 1;
+        counts.set(command, next);
+        return next;
+      };
+      return { ...correctMachine(), apply: (entries) => Promise.all(entries.map(count)), query: () => [...counts] };
+    },
+  ],
+  [
+    'returns a promise for each command',
+    /commands change query results/,
+    () => ({ ...correctMachine(), apply: (entries) => entries.map(async () => 1) as never }),
   ],
   [
     'merges a snapshot into its existing state',
@@ -328,34 +432,34 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
     },
   ],
   [
-    'ignores errors from a corrupt snapshot',
-    /error of a corrupt snapshot/,
+    'stores a corrupt snapshot on disk',
+    /a corrupt snapshot is not stored/,
     () => {
-      const machine = correctMachine();
-      return { ...machine, restore: (chunks) => machine.restore(chunks).catch(() => undefined) };
+      const machine = syncingMachine();
+      async function* lenient(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+        yield await buffer(chunks).catch(() => Buffer.from('[]'));
+      }
+      return { ...machine, restore: (chunks, index) => machine.restore(lenient(chunks), index) };
     },
   ],
   [
     'stops reading a snapshot before the stream ends',
-    /error of a corrupt snapshot/,
+    /regardless of chunk size/,
     () => {
       const machine = correctMachine();
       return {
         ...machine,
-        async restore(chunks) {
-          let text = '';
-          for await (const chunk of chunks) {
-            text += Buffer.from(chunk).toString();
-            if (text.endsWith(']')) break;
-          }
-          machine.numbers = JSON.parse(text) as number[];
+        async *snapshot() {
+          yield* machine.snapshot();
+          yield new TextEncoder().encode('more');
         },
+        restore: (chunks) => restoreUpToBracket(machine, chunks),
       };
     },
   ],
   [
     'keeps the chunks from a failed restore',
-    /error of a corrupt snapshot/,
+    /a corrupt snapshot is not stored/,
     () => {
       const machine = correctMachine();
       let parts: Uint8Array[] = [];
@@ -424,10 +528,10 @@ describe('the state machine suite', () => {
     expect(() => stateMachineSuite({ ...options(correctMachine), queries: [] })).toThrow('at least one query');
   });
 
-  it('detects a machine that modifies its commands, without affecting other cases', async () => {
+  it('gives each case its own copy of the commands', async () => {
     class Wiping extends KvStateMachine {
       override apply(entries: readonly Applied<Uint8Array>[]): readonly KvResult[] {
-        const results = super.apply(entries);
+        const results = super.apply(structuredClone(entries));
         for (const { command } of entries) command.fill(0);
         return results;
       }
@@ -440,9 +544,7 @@ describe('the state machine suite', () => {
       commands,
       queries: [{ type: 'list', prefix: new Uint8Array() }],
     });
-    const failed: string[] = [];
-    for (const { name, run } of suite.cases) await run().catch(() => void failed.push(name));
-    expect(failed).toContain('apply does not modify the commands');
+    for (const { run } of suite.cases) await run();
     expect(commands).toEqual(before);
   });
 
@@ -470,7 +572,7 @@ describe('the state machine suite', () => {
   it('has a faulty machine for every case', () => {
     const names = stateMachineSuite(options(correctMachine)).cases.map(({ name }) => name);
     // test-state-machine.test.ts has the definitions that fail `checkRejections`.
-    const others = [/^apply does not modify/, /^with checkRejections/];
+    const others = [/^with checkRejections/];
     expect(
       names.filter((name) => ![...broken.map(([, caught]) => caught), ...others].some((caught) => caught.test(name))),
     ).toEqual([]);
