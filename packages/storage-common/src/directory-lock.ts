@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import * as fs from 'node:fs';
-import { type FileHandle, open, stat } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 import { isError } from '@raft/core/internal';
+import { checkSocketFiles, inUse, lockWithAbstractSocket, lockWithSocketFile } from './socket-lock.js';
+import type { Release } from './socket-lock.js';
 import { isDenied, isUnsupported } from './system-errors.js';
 
 // The kernel releases these locks when the process exits for any reason, so a lock is never stale. A PID file cannot
@@ -14,7 +15,8 @@ import { isDenied, isUnsupported } from './system-errors.js';
 // The first is a socket in the abstract namespace, named after the directory's device and inode. It needs no external
 // command, but only excludes processes in the same network namespace. The second is flock(2), acquired by running
 // flock(1) with an inherited descriptor. That lock belongs to the open file, so it lasts while this process keeps the
-// file open. If only one of the two is available, the caller gets a warning.
+// file open. Without flock(1), a socket file in the directory takes its place. It is only a fallback, because a crash
+// leaves the file behind, and some tools refuse to copy or watch a directory that contains a socket.
 
 const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   // O_EXLOCK | O_NONBLOCK
@@ -24,9 +26,6 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   // UV_FS_O_EXLOCK
   win32: 0x10000000,
 };
-
-/** @inline */
-type Release = () => Promise<void>;
 
 /**
  * Locks an existing directory until the returned function is called or the process exits. Calls `warn` if the lock
@@ -69,27 +68,29 @@ function isLocked({ code }: NodeJS.ErrnoException): boolean {
 }
 
 async function lockOnLinux(directory: string, warn: (message: string) => void): Promise<Release> {
-  const socket = await bindSocket(directory).catch((error: Error) => {
+  const socket = await lockWithAbstractSocket(directory).catch((error: Error) => {
     if (!isDenied(error) && !isUnsupported(error)) throw error;
     return error;
   });
   const releaseSocket = isError(socket) ? undefined : socket;
   try {
     const handle = await open(join(directory, 'LOCK'), fs.constants.O_RDWR | fs.constants.O_CREAT, 0o600);
+    let releaseFile: Release | undefined;
     try {
       const missing = await flock(directory, handle.fd).catch(explainMissingFlock);
       if (isError(socket)) {
         const problem = `Unix sockets are unavailable (${socket.message})`;
         if (missing) throw new Error(`${problem}, and ${missing.problem}; ${missing.fix}`, { cause: socket });
         warn(`${problem}, so a process without the flock command could also open ${directory}`);
-      } else if (missing) {
-        warn(`${missing.problem}, so a process in another container could also open ${directory}; ${missing.fix}`);
       }
+      if (missing) releaseFile = await replaceFlock(directory, missing, warn);
+      else await checkSocketFiles(directory);
     } catch (error) {
       await handle.close();
       throw error;
     }
     return async () => {
+      await releaseFile?.();
       await handle.close();
       await releaseSocket?.();
     };
@@ -99,22 +100,27 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
   }
 }
 
-async function bindSocket(directory: string): Promise<Release> {
-  const { dev, ino } = await stat(directory, { bigint: true });
-  const server = createServer((socket) => socket.destroy());
-  server.unref();
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) =>
-      reject(error.code === 'EADDRINUSE' ? inUse(directory, error) : error),
-    );
-    // Without `exclusive`, the workers of a Node.js cluster would share the socket.
-    server.listen({ path: `\0raft-storage-${dev}-${ino}`, exclusive: true }, resolve);
+/** Resolves with undefined, after a warning, if the file system or the runtime does not support socket files. */
+function replaceFlock(
+  directory: string,
+  missing: MissingFlock,
+  warn: (message: string) => void,
+): Promise<Release | undefined> {
+  return lockWithSocketFile(directory).catch((error: Error) => {
+    if (error instanceof StorageError) throw error;
+    const problem = `${missing.problem}, and a socket file does not work (${error.message})`;
+    warn(`${problem}, so a process in another container could also open ${directory}; ${missing.fix}`);
+    return undefined;
   });
-  return () => new Promise((resolve) => server.close(() => resolve()));
+}
+
+interface MissingFlock {
+  readonly problem: string;
+  readonly fix: string;
 }
 
 /** Rethrows the error unless it means that this process can never run flock(1). */
-function explainMissingFlock(error: NodeJS.ErrnoException): { readonly problem: string; readonly fix: string } {
+function explainMissingFlock(error: NodeJS.ErrnoException): MissingFlock {
   if (error.code === 'ENOENT') return { problem: 'the flock command is not installed', fix: 'install util-linux' };
   if (isDenied(error)) return { problem: 'running the flock command is not permitted', fix: 'allow child processes' };
   throw error;
@@ -138,9 +144,4 @@ function flock(directory: string, fd: number): Promise<undefined> {
         );
     });
   });
-}
-
-function inUse(directory: string, cause?: unknown): StorageError {
-  const message = `${directory} is in use by this or another process; stop the node that is using it, or use a different directory`;
-  return new StorageError('RAFT_STORAGE_IN_USE', message, { cause });
 }

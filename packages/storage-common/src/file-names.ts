@@ -9,3 +9,8 @@ export function isStorageFile(name: string): boolean {
 export function isStoredData(name: string): boolean {
   return /^(?:store|raft-level|\d{10}\.(?:log|snapshot))$/.test(name);
 }
+
+/** Whether this entry is the socket file with which a process locks, or has locked, the directory. */
+export function isLockSocket(name: string): boolean {
+  return /^LOCK-[\da-f]{16}$/.test(name);
+}

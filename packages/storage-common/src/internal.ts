@@ -3,7 +3,7 @@ export { checkConsistency } from './consistency.js';
 export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
 export { entryNote } from './entry-note.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
-export { isStorageFile } from './file-names.js';
+export { isLockSocket, isStorageFile } from './file-names.js';
 export { availableBytes } from './free-space.js';
 export type { BlockCounts } from './free-space.js';
 export { storedNodeId } from './node-id.js';

@@ -77,15 +77,16 @@ describe('storage-file: opening a directory', () => {
     await storage.close();
   });
 
-  test('warns that the lock does not cover other containers when flock is not installed', async (context) => {
+  test('locks with a socket file, and does not warn, when flock is not installed', async (context) => {
     if (process.platform !== 'linux') context.skip('only Linux uses the flock command');
     vi.stubEnv('RAFT_TEST_FLOCK', 'real');
     vi.stubEnv('PATH', directory);
     const output: string[] = [];
     const storage = fileStorage({ directory, logger: (level, message) => void output.push(`${level}: ${message}`) });
     await storage.open(identity);
+    assert.match(readdirSync(directory).join(), /LOCK-/);
     await storage.close();
-    assert.match(output.join('\n'), /^warn: the flock command is not installed, .*; install util-linux$/m);
+    assert.doesNotMatch(output.join('\n'), /flock/);
   });
 
   test('fails while a process in another container holds the lock file', async (context) => {

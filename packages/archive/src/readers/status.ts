@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogIndex } from '@raft/core';
 import { checkType } from '@raft/core/internal';
+import { isLockSocket } from '@raft/storage-common/internal';
 import { openArchive, sizeOf } from '../files/catalog.js';
 import type { Position } from '../files/format.js';
 
@@ -32,7 +33,8 @@ export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
   const catalog = await openArchive(directory);
   const ranges = catalog.ranges.map(({ backups, until }) => ({ since: toPoint(backups[0]!), until: toPoint(until) }));
   let bytes = 0;
-  for (const name of await readdir(directory)) bytes += (await sizeOf(join(directory, name))) ?? 0;
+  for (const name of await readdir(directory))
+    if (!isLockSocket(name)) bytes += (await sizeOf(join(directory, name))) ?? 0;
   const completeUntil = ranges.at(-1)!.until.time;
   return { completeUntil, lagMs: Math.max(0, Date.now() - completeUntil.getTime()), ranges, bytes };
 }
