@@ -58,7 +58,7 @@ export function startNode(
   const program = options.detach && socket === undefined ? [serverProgram] : [clusterProgram, supervisedCommand];
   // Other flags of Node.js, such as --inspect, are meant for this process only.
   const nodeFlags = process.execArgv.filter((flag) => flag === '--tls-min-v1.3');
-  const log = openSync(logFile, 'a');
+  const log = openSync(logFile, 'a', 0o600);
   try {
     // Run the server in a separate session, so that Ctrl-C reaches only this process, which then stops the server. The
     // server's stdin closes when this process exits for any reason, which prevents orphaned servers.

@@ -24,7 +24,7 @@ export async function keepLogs(directory: string): Promise<void> {
   // An earlier open failed before verifying the database. Nothing has been written since, so its copy is still valid.
   if (await exists(join(directory, keptLogsName))) return;
   const database = join(directory, databaseName);
-  await mkdir(partial);
+  await mkdir(partial, { mode: 0o700 });
   for (const name of await logsIn(database)) {
     const [from, to] = [join(database, name), join(partial, name)];
     await link(from, to).catch(async (error: NodeJS.ErrnoException) => {

@@ -41,7 +41,7 @@ export async function applyChange(
   await withContext(`change ${path}`, async () => {
     const made = join(scratch.place, changeName);
     await rm(made, { recursive: true, force: true });
-    await mkdir(made);
+    await mkdir(made, { mode: 0o700 });
     const writesBefore = Math.max(survey.findings.root?.writes ?? 0, survey.superblock?.writes ?? 0);
     const level = await copyTo(path, join(made, databaseName), salvage);
     let writes: number;

@@ -67,7 +67,7 @@ export async function databaseFiles(database: string): Promise<string[]> {
 }
 
 async function copyDatabase(from: string, to: string, salvage: boolean): Promise<void> {
-  await mkdir(to);
+  await mkdir(to, { mode: 0o700 });
   const named = salvage ? undefined : await namedTables(from);
   for (const name of await databaseFiles(from)) {
     const [source, target] = [join(from, name), join(to, name)];
@@ -103,7 +103,7 @@ export async function copyFiles(directory: string, names: readonly string[], cop
   await withContext(`copy ${directory} to ${copy}`, async () => {
     // LevelDB's files are readable by everyone, so only their directory keeps them private.
     await mkdir(copy, { recursive: true, mode: 0o700 });
-    await mkdir(join(copy, databaseName));
+    await mkdir(join(copy, databaseName), { mode: 0o700 });
     for (const name of names) {
       const [source, target] = [join(directory, name), join(copy, name)];
       const copied = (): Promise<void> =>

@@ -24,7 +24,7 @@ export async function lockDatabase(directory: string): Promise<Scratch> {
   const place = await mkdtemp(join(directory, scratchPrefix));
   try {
     await mkdir(join(place, 'lock'));
-    await mkdir(join(directory, databaseName), { recursive: true });
+    await mkdir(join(directory, databaseName), { recursive: true, mode: 0o700 });
     await (await open(lock, 'a')).close();
     await link(lock, join(place, 'lock', lockName));
     const level = new ClassicLevel(join(place, 'lock'));

@@ -4,6 +4,7 @@ import { ClassicLevel } from 'classic-level';
 import { RaftError, StorageError } from '@raft/core';
 import type { Logger, StorageIdentity } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
+import { isLockSocket } from '@raft/storage-common/internal';
 import { Database } from '../database.js';
 import type { DatabaseOptions, OpenedDatabase } from '../database.js';
 import { freeSpaceIn } from '../disk/space.js';
@@ -17,6 +18,7 @@ import { levelOptions, sizeOptions } from '../leveldb/options.js';
 import { removeOrphans } from '../leveldb/orphan-tables.js';
 import { cutTornEdit } from '../leveldb/torn-manifest.js';
 import { removeScratches } from '../offline/scratch.js';
+import { makePrivate } from './permissions.js';
 import { checkNew, createContent, readContent } from './database-content.js';
 import { finishInterrupted } from './finish-change.js';
 
@@ -32,7 +34,7 @@ export async function openDatabase(
   identity?: StorageIdentity,
 ): Promise<Database | undefined> {
   const { directory } = options;
-  await withContext(`create ${directory}`, () => mkdir(directory, { recursive: true }));
+  await withContext(`create ${directory}`, () => mkdir(directory, { recursive: true, mode: 0o700 }));
   const path = await withContext(`resolve ${directory}`, () => realpath(directory));
   // Take a separate lock. The process loses LevelDB's own lock when any of its descriptors for the lock file is closed,
   // which happens when another thread tries to open the database.
@@ -43,6 +45,7 @@ export async function openDatabase(
     if (bytes === Number.POSITIVE_INFINITY && options.reserveBytes > 0) {
       warn(`the file system of ${path} does not report its free space, so a full disk will stop the node`);
     }
+    await withContext(`open ${path}`, () => makePrivate(path, warn));
     const opened = await openLocked(path, identity, Math.min(bytes, inodeBytes), options.logger);
     if (opened !== undefined) return new Database(options, { ...opened, path, release });
   } catch (error) {
@@ -109,6 +112,7 @@ async function createDatabase(
   finished: readonly string[],
 ): Promise<Opened | undefined> {
   await checkEmpty(path);
+  await withContext(`create ${path}`, () => mkdir(join(path, databaseName), { recursive: true, mode: 0o700 }));
   const level = await openLevel(path, true);
   return closingOnError(path, level, async () => {
     await removeScratches(path);
@@ -153,7 +157,7 @@ async function openLevel(path: string, createIfMissing: boolean): Promise<Classi
 async function checkEmpty(path: string): Promise<void> {
   const names = await withContext(`list ${path}`, () => readdir(path));
   const own = new Set([databaseName, `${superblockName}.tmp`, 'LOCK', 'lost+found']);
-  const foreign = names.find((name) => !own.has(name) && !name.startsWith(scratchPrefix));
+  const foreign = names.find((name) => !own.has(name) && !name.startsWith(scratchPrefix) && !isLockSocket(name));
   if (foreign === undefined) return;
   const message = `${path} contains unrelated files (${foreign}) and no LevelDB storage; use a dedicated directory`;
   throw new StorageError('RAFT_STORAGE_IDENTITY', message);
