@@ -213,6 +213,34 @@ describe('the outcome of a restore', () => {
     expect(loggedBy('backup_ignored')).toEqual(['3']);
   });
 
+  test('is a warning on a restored member with data, unless the backup is its origin', async () => {
+    const bytes = await backUp();
+    const other = await run(collect(nodeOf('2').backup()));
+    await wipe(ids, () => from(bytes));
+    for (const id of ids) await read(id);
+    // The header is enough.
+    await restart('2', bytes.subarray(0, 48));
+    await restart('3', other);
+    await cluster.clock.advance(31_000);
+    expect(loggedBy('backup_ignored')).toEqual(['3']);
+  });
+
+  test.each([
+    ['is missing', () => Promise.reject(new Error('ENOENT')), 'ENOENT'],
+    ['is corrupt', from(new Uint8Array(10)).restoreFrom, 'truncated'],
+    ['hangs', () => new Promise<never>(() => {}), 'no data within 30000 ms'],
+  ])('is a warning on a restored member, which still serves, if the file %s', async (_, restoreFrom, reason) => {
+    const bytes = await backUp();
+    await wipe(ids, () => from(bytes));
+    for (const id of ids) await read(id);
+    await cluster.recreate('2', { restoreFrom });
+    await run(nodeOf('2').start());
+    expect(await read('2')).toEqual(await read('1'));
+    await cluster.clock.advance(30_000);
+    expect(loggedBy('backup_ignored')).toEqual(['2']);
+    expect(cluster.member('2').log.map(({ message }) => message)).toContainEqual(expect.stringContaining(reason));
+  });
+
   test.each([false, true])('is success only once a majority has the data (restart: %s)', async (restarts) => {
     const bytes = await backUp();
     const recovered = () => ['2', '3'].forEach((id) => cluster.network.cut('1', id));
