@@ -5,6 +5,7 @@ export { connectCluster } from './connect-cluster.js';
 export type { ClusterConnection, ConnectOptions } from './connection.js';
 export { joinCluster } from './join-cluster.js';
 export { saveBackup } from './save-backup.js';
+export type { SaveBackupOptions, SavedBackup } from '@raft/storage-common';
 export type { CloseOptions, Cluster, SharedCluster } from './cluster.js';
 export type { EmbeddedNode } from './member.js';
 export type { AnyStateMachine, App, AppStateMachine, CommandOf } from './app/types.js';

@@ -8,3 +8,4 @@ export { restoreAdvice } from './advice.js';
 export { FailStop } from './fail-stop.js';
 export { LogBounds } from './log-bounds.js';
 export { saveBackup } from './save-backup.js';
+export type { SaveBackupOptions, SavedBackup } from './save-backup.js';

@@ -1,19 +1,32 @@
 import { open, rename, rm, stat } from 'node:fs/promises';
-import { type BackupInfo, type BackupOptions, InvalidArgumentError } from '@raft/core';
-import { BackupCheck, checkType } from '@raft/core/internal';
+import { type BackupInfo, type BackupOptions, InvalidArgumentError, type Logger } from '@raft/core';
+import { BackupCheck, checkOptional, checkType, guardLogger } from '@raft/core/internal';
+import { keepOtherBackup } from './keep-backup.js';
 import { retryWhileBusy, retryWhileOutOfDescriptors, syncName } from './sync.js';
+
+export interface SaveBackupOptions extends BackupOptions {
+  /** Receives the warning `backup_kept`. Default: the console. */
+  readonly logger?: Logger | undefined;
+}
+
+export interface SavedBackup extends BackupInfo {
+  /** The new name of the previous file, if that was a backup of another cluster. */
+  readonly keptFile?: string;
+}
 
 /**
  * Saves a backup of a node, a client or `cluster.kv`. The file is replaced only after the backup is complete, verified
- * and on disk, and only its owner can read it. Rejects with the errors of `backup()` and of `node:fs`.
+ * and on disk, and only its owner can read it. A backup of another cluster is never replaced, but renamed to `FILE.UUID`.
+ * Rejects with the errors of `backup()` and of `node:fs`.
  */
 export async function saveBackup(
   source: { backup(options?: BackupOptions): AsyncIterable<Uint8Array> },
   file: string,
-  options?: BackupOptions,
-): Promise<BackupInfo> {
+  options?: SaveBackupOptions,
+): Promise<SavedBackup> {
   checkType('source.backup', source?.backup, 'function');
   checkType('file', file, 'string');
+  checkOptional('logger', options?.logger, 'function');
   // If the path is unusable, `open` reports why.
   const existing = await stat(file).catch(() => undefined);
   if (existing?.isFile() === false)
@@ -24,7 +37,7 @@ export async function saveBackup(
   try {
     const handle = await retryWhileOutOfDescriptors(() => open(partial, 'wx', 0o600));
     try {
-      for await (const chunk of source.backup(options)) {
+      for await (const chunk of source.backup(withoutLogger(options))) {
         check.add(chunk);
         await handle.appendFile(chunk);
       }
@@ -33,11 +46,23 @@ export async function saveBackup(
       await handle.close();
     }
     const info = check.describe();
+    const keptFile = await keepOtherBackup(file, info);
+    if (keptFile !== undefined) {
+      const message = `renamed the previous ${file} to ${keptFile}, because it is not a backup of this cluster (${info.clusterUuid}); if the cluster has lost its data, restore that file`;
+      guardLogger(options?.logger)('warn', message, { event: 'backup_kept', path: keptFile });
+    }
     await retryWhileBusy(() => rename(partial, file));
     await syncName(file);
-    return info;
+    return keptFile === undefined ? info : { ...info, keptFile };
   } catch (error) {
     await rm(partial, { force: true }).catch(() => 'the first error is the cause');
     throw error;
   }
+}
+
+/** Leaves other options, valid or not, for `backup()` to check. */
+function withoutLogger(options: SaveBackupOptions | undefined): BackupOptions | undefined {
+  if (options?.logger === undefined) return options;
+  const { logger: _logger, ...rest } = options;
+  return rest;
 }

@@ -16,8 +16,11 @@ export async function writeAmendedBackup(
 ): Promise<Result> {
   const copy = `${file}.amended`;
   try {
-    const { bytes } = await saveBackup({ backup: () => amendBackup(() => chunksOf(file, file, {}), tables) }, copy);
-    return result(options, `saved ${bytes} bytes to ${copy}\n`, { file: copy, bytes });
+    const { bytes, keptFile } = await saveBackup(
+      { backup: () => amendBackup(() => chunksOf(file, file, {}), tables) },
+      copy,
+    );
+    return result(options, `saved ${bytes} bytes to ${copy}\n`, { file: copy, bytes, keptFile });
   } catch (error) {
     if (error instanceof RaftError || error instanceof UsageError) throw error;
     throw new NotDoneError(`cannot write ${copy}: ${(error as Error).message}`, exitCodes.output);

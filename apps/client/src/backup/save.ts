@@ -39,8 +39,8 @@ export async function writeBackup(
   );
   try {
     if (file !== '-') {
-      await saveBackup(client, file, backupOptions);
-      return result(options, `saved ${bytes} bytes to ${file}\n`, { file, bytes });
+      const { keptFile } = await saveBackup(client, file, { ...backupOptions, logger: (_level, text) => note(text) });
+      return result(options, `saved ${bytes} bytes to ${file}\n`, { file, bytes, keptFile });
     }
     for await (const chunk of client.backup(backupOptions)) await stdout(chunk);
     return { output: '', exitCode: exitCodes.done };

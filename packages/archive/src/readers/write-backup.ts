@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { type BackupOrigin, InvalidArgumentError, type LogIndex, systemClock } from '@raft/core';
+import { type BackupOrigin, InvalidArgumentError, type Logger, type LogIndex, systemClock } from '@raft/core';
 import {
   checkOptional,
   checkOptions,
@@ -24,6 +24,8 @@ export interface WriteBackupOptions extends ReplayOptions, Pick<SelectionOptions
    * the rows already show, so this must be true unless the point is exactly at a backup. Default: false.
    */
   readonly acceptOlderKeys?: boolean | undefined;
+  /** Receives the warning `backup_kept`. Default: the console. */
+  readonly logger?: Logger | undefined;
 }
 
 export interface RestoredPoint {
@@ -32,6 +34,8 @@ export interface RestoredPoint {
   readonly time: number;
   /** With `joinCluster`, the time of the key-value store. */
   readonly keysTime?: number;
+  /** The new name of the previous file, if that was a backup of another cluster. */
+  readonly keptFile?: string;
 }
 
 /**
@@ -45,9 +49,10 @@ export async function writeBackup(
 ): Promise<RestoredPoint> {
   checkType('directory', directory, 'string');
   checkType('file', file, 'string');
-  checkOptions('writeBackup', options, ['stateMachine', 'at', 'acceptOlderKeys', 'signal', 'onProgress']);
+  checkOptions('writeBackup', options, ['stateMachine', 'at', 'acceptOlderKeys', 'signal', 'onProgress', 'logger']);
   checkOptional('acceptOlderKeys', options.acceptOlderKeys, 'boolean');
   checkOptional('onProgress', options.onProgress, 'function');
+  checkOptional('logger', options.logger, 'function');
   checkPoint('at', options.at);
   const selection = new Selection({ stateMachine: options.stateMachine });
   const replayed = await replay(await openArchive(directory), selection, options, true);
@@ -56,8 +61,14 @@ export async function writeBackup(
     throw new InvalidArgumentError(
       `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore the point index:${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
     );
-  await saveBackup({ backup: () => encodeBackup(replayed, options.signal) }, file);
-  return store.length > 0 ? { index, time, keysTime: backup.time } : { index, time };
+  const source = { backup: () => encodeBackup(replayed, options.signal) };
+  const { keptFile } = await saveBackup(source, file, { logger: options.logger });
+  return {
+    index,
+    time,
+    ...(store.length > 0 && { keysTime: backup.time }),
+    ...(keptFile !== undefined && { keptFile }),
+  };
 }
 
 async function* encodeBackup(

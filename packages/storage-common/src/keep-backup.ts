@@ -1,0 +1,51 @@
+import { createReadStream } from 'node:fs';
+import { rename, stat } from 'node:fs/promises';
+import { type BackupInfo, StorageError } from '@raft/core';
+import { BackupCheck } from '@raft/core/internal';
+import { retryWhileBusy, retryWhileOutOfDescriptors, syncName } from './sync.js';
+
+/** Covers a backup's header and origin. */
+const startBytes = 1024 * 1024;
+
+interface StoredBackup {
+  /** Undefined if the backup does not name its cluster, or cannot be read. */
+  readonly clusterUuid: string | undefined;
+  /** Undefined if the backup cannot be read. */
+  readonly index: number | undefined;
+}
+
+/**
+ * Renames `file` unless `next` may replace it, and resolves with the new name. A cluster that has lost its data starts
+ * again with another UUID, and its first backup would otherwise destroy the last copy of that data.
+ */
+export async function keepOtherBackup(file: string, next: BackupInfo): Promise<string | undefined> {
+  const stored = await identify(file);
+  if (stored === undefined || (stored.index !== undefined && stored.clusterUuid === next.clusterUuid)) return undefined;
+  let kept = `${file}.${encodeURIComponent(stored.clusterUuid ?? 'unknown')}`;
+  // If two clusters take turns, each keeps its latest backup. Any other file with that name stays.
+  const occupant = await identify(kept);
+  if (occupant !== undefined && !succeeds(stored, occupant)) kept += `.${crypto.randomUUID().slice(0, 8)}`;
+  await retryWhileBusy(() => rename(file, kept));
+  await syncName(kept);
+  return kept;
+}
+
+function succeeds(later: StoredBackup, earlier: StoredBackup): boolean {
+  return later.clusterUuid !== undefined && later.clusterUuid === earlier.clusterUuid && later.index! >= earlier.index!;
+}
+
+/** Reads only the start of the file. Resolves with undefined if the file is missing, truncated or not a backup. */
+async function identify(file: string): Promise<StoredBackup | undefined> {
+  try {
+    return await retryWhileOutOfDescriptors(async () => {
+      const check = new BackupCheck();
+      for await (const chunk of createReadStream(file, { end: startBytes })) check.add(chunk as Uint8Array);
+      if (check.header === undefined || (await stat(file)).size !== check.progress.totalBytes) return undefined;
+      return { clusterUuid: check.peekClusterUuid(), index: check.header.index };
+    });
+  } catch (error) {
+    if (error instanceof StorageError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    // An unreadable file, such as another user's, may be a good backup.
+    return { clusterUuid: undefined, index: undefined };
+  }
+}
