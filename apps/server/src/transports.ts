@@ -27,6 +27,7 @@ export interface TransportOptions {
   readonly advertise: () => string;
   readonly tls?: TlsConfig;
   readonly clusterToken: ClusterToken | undefined;
+  readonly insecure: boolean;
   readonly limits: ConnectionLimits;
   /** Undefined if clients need no token. */
   readonly isValidToken: ((token: string) => boolean) | undefined;

@@ -2,8 +2,8 @@ import { chmodSync, readFileSync, renameSync, utimesSync, writeFileSync } from '
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
-import { describeExposure, describeHttpExposure, readAuthOptions } from '../src/auth/options.js';
-import type { Exposure } from '../src/auth/options.js';
+import { checkPorts, describeOpenPorts } from '../src/auth/exposure.js';
+import { readAuthOptions } from '../src/auth/options.js';
 import { program as tokenProgram, readTokenOptions, runToken } from '../src/auth/token-command.js';
 import { openTokenFile } from '../src/auth/token-file.js';
 import { makeToken, parseTokens, tokenLine } from '../src/auth/tokens.js';
@@ -175,15 +175,15 @@ describe('the cluster token', () => {
 
   it('is read from a file or from the environment', async () => {
     const path = join(directory, 'secret');
-    writeFileSync(path, 'a long random text\r\nthe one before\n');
+    writeFileSync(path, 'a long random text\r\nthe one before it\n');
     const read = async (args: string[], env = {}): Promise<unknown> =>
       readAuthOptions(await valuesOf(args, env)).clusterToken?.();
     expect(await read(['--cluster-token-file', path, '--cluster-token-optional'])).toEqual({
-      tokens: ['a long random text', 'the one before'],
+      tokens: ['a long random text', 'the one before it'],
       optional: true,
     });
-    expect(await read([], { RAFT_CLUSTER_TOKEN: '"from outside"' })).toEqual({
-      tokens: ['from outside'],
+    expect(await read([], { RAFT_CLUSTER_TOKEN: '"from the environment"' })).toEqual({
+      tokens: ['from the environment'],
       optional: false,
     });
     expect(await read([])).toBeUndefined();
@@ -199,60 +199,25 @@ describe('the cluster token', () => {
   });
 });
 
-describe('the warning about an exposed port', () => {
-  const open: Exposure = {
-    listen: '0.0.0.0:7001',
-    needsTls: false,
-    insecure: false,
-    authTokens: undefined,
-    clusterToken: undefined,
-    clusterTokenOptional: false,
-  };
-  const clusterToken = (): { tokens: string[]; optional: boolean } => ({ tokens: ['x'], optional: false });
+describe('a port that is allowed but open', () => {
+  const tls = '--tls-ca a --tls-cert b --tls-key c';
+  const tokens = '--auth-tokens f --cluster-token-file g';
 
-  it.each<[string, Partial<Exposure>, RegExp | undefined]>([
-    [
-      'with no protection',
-      {},
-      /^ANYONE who can reach 0\.0\.0\.0:7001 can read, write, remove members and connect as a peer: .*not protected by TLS or --auth-tokens or --cluster-token-file/,
-    ],
-    [
-      'with client tokens only',
-      { authTokens: 'f' },
-      /can connect as a peer and .* not protected by TLS or --cluster-token-file\./,
-    ],
-    [
-      'with the cluster token only',
-      { clusterToken },
-      /can read, write and remove members: .* not protected by TLS or --auth-tokens\./,
-    ],
-    ['with both', { clusterToken, authTokens: 'f' }, undefined],
-    [
-      'with both, while the cluster token is optional',
-      { clusterToken, authTokens: 'f', clusterTokenOptional: true },
-      /can connect as a peer and .*Remove --cluster-token-optional/,
-    ],
-    ['with TLS', { needsTls: true }, undefined],
-    ['with --insecure', { insecure: true }, undefined],
-    ['on a host name', { listen: 'host-1:7001' }, /host-1:7001/],
-    ['on loopback', { listen: '127.0.0.1:7001' }, undefined],
-    ['on loopback, IPv6', { listen: '[::1]:7001' }, undefined],
-    ['on loopback, by name', { listen: 'localhost:7001' }, undefined],
-  ])('%s', (_, difference, warning) => {
-    const text = describeExposure({ ...open, ...difference });
-    if (warning === undefined) expect(text).toBeUndefined();
-    else expect(text).toMatch(warning);
-  });
-
-  it.each<[string, boolean]>([
-    ['--http 0.0.0.0:7101', true],
-    ['--http 0.0.0.0:7101 --auth-tokens f', false],
-    ['--http 0.0.0.0:7101 --insecure', false],
-    ['--http 127.0.0.1:7101', false],
-    ['--priority 1', false],
-  ])('for the HTTP endpoints: %s', async (flags, warns) => {
+  it.each<[string, RegExp[]]>([
+    [tokens, []],
+    [tls, []],
+    [`${tls} --tls-optional ${tokens}`, []],
+    ['--insecure --http 0.0.0.0:7101', []],
+    ['--listen 127.0.0.1:1 --http 127.0.0.1:7101', []],
+    ['--transport inmemory', []],
+    [`${tokens} --http 0.0.0.0:7101`, []],
+    [`${tokens} --cluster-token-optional`, [/^ANYONE who can reach h:1 .* Remove --cluster-token-optional once/]],
+    [`${tls} --tls-optional --etcd-listen h:2`, [/reach h:1 .* Remove --tls-optional once/, /reach --etcd-listen h:2/]],
+    [`${tls} --http 0.0.0.0:7101`, [/^ANYONE who can reach --http 0\.0\.0\.0:7101/]],
+  ])('with %s, logs %s', async (flags, warnings) => {
     const options = readOptions(await valuesOf(`--id 1 --peers 1=h:1 ${flags}`.split(' ')));
-    expect(describeHttpExposure(options)?.startsWith('ANYONE who can reach --http 0.0.0.0:7101') ?? false).toBe(warns);
+    checkPorts(options);
+    expect(describeOpenPorts(options)).toEqual(warnings.map((warning) => expect.stringMatching(warning)));
   });
 });
 

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { describeEtcdExposure } from '../src/auth/options.js';
 import { readFlags } from '../src/flags/flags.js';
 import { program, readOptions, type ServerOptions } from '../src/node/options.js';
 
@@ -15,12 +14,4 @@ it.each([
   [['--etcd-listen', '127.0.0.1:0', '--transport', 'inmemory'], 'cannot be combined with --transport inmemory'],
 ])('rejects %j', async (args, message) => {
   await expect(parse(...args)).rejects.toThrow(message);
-});
-
-it('warns about an open etcd port, even if the main port is on loopback', async () => {
-  const options = await parse('--etcd-listen', '0.0.0.0:7201');
-  expect(describeEtcdExposure(options, false)).toContain('ANYONE');
-  expect(describeEtcdExposure(options, true)).toBeUndefined();
-  expect(describeEtcdExposure({ ...options, authTokens: 'tokens' }, false)).toBeUndefined();
-  expect(describeEtcdExposure({ ...options, etcdListen: '127.0.0.1:7201' }, false)).toBeUndefined();
 });

@@ -117,7 +117,9 @@ export async function startNode<Command, Result, Query, Answer>(
   // Bind the handler late, because the service needs the node and the node needs the transport. This is safe because no
   // call arrives before the transport has started.
   let handler: CallHandler | undefined;
-  const transport = transportOf(options, options.service && ((call) => handler?.(call)));
+  const onCall: CallHandler = (call) => handler?.(call);
+  Object.defineProperty(onCall, 'checksTokens', { get: () => handler?.checksTokens });
+  const transport = transportOf(options, options.service && onCall);
   const node: RaftNode<Command, Result, Query, Answer> = createNode({ ...options, transport });
   internalsOf(node)!.ownTransport();
   try {

@@ -34,8 +34,6 @@ export function warnOfWaitingToJoin({ members, tls, clusterTokens }: ResolvedOpt
 const networkOptions = [
   'listen',
   'advertise',
-  'tls',
-  'clusterToken',
   'clientTokens',
   'voters',
   'bootstrapExpect',

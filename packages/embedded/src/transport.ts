@@ -20,11 +20,9 @@ const noNetwork: Transport = {
   close: async () => {},
 };
 
-const loopback = /^(localhost|127(\.\d+){3}|\[::1\]):\d+$/;
-
 /** Creates the transport, and warns about settings that are probably mistakes. */
 export function createTransport(
-  { id: givenId, clusterId, members, clusterTokens, tls }: ResolvedOptions,
+  { id: givenId, clusterId, members, clusterTokens, tls, insecure }: ResolvedOptions,
   tokens: Tokens | undefined,
   { id, listen, advertise, adaptTls, onCall, logger }: Omit<TransportContext, 'served'>,
 ): Transport {
@@ -37,17 +35,14 @@ export function createTransport(
     }
     return noNetwork;
   }
-  if (tls === undefined && clusterTokens === undefined && !loopback.test(listen)) {
-    const message = `anyone who can reach ${listen} can read and change the cluster's data; set clusterToken or tls`;
-    logger('warn', message, { event: 'unprotected_port' });
-  }
   return tcpTransport({
     nodeId: id,
     clusterId,
     listen,
     advertise,
     onCall,
-    clusterToken: clusterTokens && { tokens: clusterTokens },
+    clusterToken: clusterTokens && { tokens: clusterTokens, optional: insecure },
+    insecure,
     isValidToken: tokens && ((token) => tokens(token) !== undefined),
     logger,
     ...(tls !== undefined && { tls: adaptTls(tls) }),

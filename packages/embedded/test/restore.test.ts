@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest';
 import { warnOfOmittedState } from '../../../apps/client/src/backup/export.js';
 import { joinCluster } from '../src/index.js';
 import type { JoinOptions } from '../src/index.js';
-import { clusterToken, start, temporaryDirectory } from './support.js';
+import { start, temporaryDirectory } from './support.js';
 
 function recordIgnored(): { ignored: unknown[]; logger: Logger } {
   const ignored: unknown[] = [];
@@ -58,7 +58,7 @@ it("a single instance rejects a member's directory that has its clusterId", asyn
 
 it.each<[Partial<JoinOptions>, string[]]>([
   [{ listen: '127.0.0.1:0', clusterId: 'shop' }, ['listen', 'clusterId']],
-  [{ clusterToken, clientTokens: {}, tls: {} }, ['tls', 'clusterToken', 'clientTokens']],
+  [{ clientTokens: {} }, ['clientTokens']],
   [
     { discover: undefined, advertise: 'a:1', voters: 5, bootstrapExpect: 1, removeAfterMs: 90_000 },
     ['advertise', 'voters', 'bootstrapExpect', 'removeAfterMs'],

@@ -85,9 +85,9 @@ it.each<[object, string]>([
   [{ clusterToken: 'short' }, 'invalid clusterToken'],
   [{ clusterToken: [undefined] }, 'invalid clusterToken'],
   [{ clusterToken: [] }, 'invalid clusterToken'],
-  [{ clusterToken, clientTokens: { admin: '' } }, 'invalid clientTokens.admin'],
-  [{ clusterToken, clientTokens: { root: clusterToken } }, 'the keys must be roles'],
-  [{ clusterToken, clientTokens: { read: clusterToken, admin: clusterToken } }, 'listed twice'],
+  [{ id: '1', peers, clusterToken, clientTokens: { admin: '' } }, 'invalid clientTokens.admin'],
+  [{ id: '1', peers, clusterToken, clientTokens: { root: clusterToken } }, 'the keys must be roles'],
+  [{ id: '1', peers, clusterToken, clientTokens: { read: clusterToken, admin: clusterToken } }, 'listed twice'],
   [{ id: '1', peers, clientTokens: { read: undefined } }, 'clientTokens requires clusterToken or tls'],
 ])('rejects %j before writing anything', async (options, message) => {
   const directory = await temporaryDirectory();

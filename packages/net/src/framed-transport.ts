@@ -10,6 +10,7 @@ import type { PeerStats } from './peer/envelope-queue.js';
 import { inLanes } from './peer/lanes.js';
 import { probe } from './peer/probe.js';
 import type { PipeListener } from './pipe/pipe.js';
+import { Exposure } from './security/exposure.js';
 import type { TlsConfig } from './security/tls.js';
 import { InboundConnections } from './server/inbound.js';
 import { LoopbackName } from './server/loopback-name.js';
@@ -24,13 +25,17 @@ export interface TransportStats {
   readonly requests: number;
 }
 
-type FramedOptions = NetworkTransportOptions & TokenOptions & { readonly tls?: TlsConfig | undefined };
+type FramedOptions = NetworkTransportOptions &
+  TokenOptions & { readonly tls?: TlsConfig | undefined; readonly onCall?: CallHandler | undefined };
 
 /** Implements everything but the framing. A subclass supplies a {@link Dialer} and accepts connections. */
 export abstract class FramedTransport extends NetworkTransport implements Transport {
   protected readonly dialer: Dialer;
   protected readonly inbound: InboundConnections;
   protected readonly isValidToken: TokenOptions['isValidToken'];
+  protected readonly exposure: Exposure;
+  /** The application's handler, if it serves clients. */
+  #handler: CallHandler | undefined;
   #listening: Promise<PipeListener> | undefined;
   readonly #loopbackName: LoopbackName;
   readonly #copyCheck: CopyCheck;
@@ -51,6 +56,9 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     );
     super(options, dialer.limits, dialPeer);
     this.dialer = dialer;
+    this.exposure = new Exposure(options, dialer.tls?.requiresCertificate === true);
+    this.exposure.checkPeers(Boolean(options.clusterToken));
+    this.#handler = options.onCall;
     this.#loopbackName = new LoopbackName(options.nodeId, dialer.clock, this.logger);
     this.#copyCheck = new CopyCheck({
       self: this.self,
@@ -89,6 +97,8 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   }
 
   serve(handler: CallHandler): void {
+    if (this.state !== 'new') this.exposure.checkClients(handler);
+    this.#handler = handler;
     this.inbound.serve(this.#guardHandler(handler));
   }
 
@@ -116,6 +126,8 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   protected abstract bind(address: Address): Promise<PipeListener>;
 
   protected async listen(address: Address): Promise<Address> {
+    // Not in the constructor, because a service is created after its node and that node's transport.
+    if (this.#handler) this.exposure.checkClients(this.#handler);
     this.#listening = this.bind(address);
     const listener = await this.#listening.catch((cause: Error & { code?: string }) => {
       if (cause.code !== 'EADDRINUSE') {
@@ -143,9 +155,9 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
 /** Without client certificates, anyone can complete the TLS handshake, so only tokens protect the port. */
 function checkTokenAuth({ clusterToken, isValidToken, tls }: FramedOptions): void {
   const invalid = (reason: string): Error => new InvalidArgumentError(`tls.clientAuth "token" ${reason}`);
-  if (clusterToken === undefined || clusterToken.optional) {
+  if (!clusterToken || clusterToken.optional) {
     throw invalid('requires a clusterToken that is not optional: otherwise anyone can connect as a peer');
   }
-  if (isValidToken === undefined) throw invalid('requires isValidToken: otherwise anyone can connect as a client');
+  if (!isValidToken) throw invalid('requires isValidToken: otherwise anyone can connect as a client');
   if (tls?.verifyNodeIds === true) throw invalid('cannot verify node IDs: verifyNodeIds needs client certificates');
 }

@@ -5,6 +5,7 @@ export { defaultListen, findOwnAddress } from './discovery/own-address.js';
 export { customServers } from './discovery/records.js';
 export { isConstant, parseDiscover } from './discovery/source.js';
 export { tlsForDiscovery } from './discovery/tls.js';
+export { describeOpenPort, isLocalOnly } from './security/exposure.js';
 export { FramedTransport } from './framed-transport.js';
 export { callOverheadBytes, resolveLimits, targetEnvelopeBytes } from './limits.js';
 export type { Limits } from './limits.js';

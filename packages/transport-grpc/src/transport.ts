@@ -135,6 +135,7 @@ class Grpc extends FramedTransport implements GrpcTransport {
     { onCall, callPath = defaultCallPath, reflection }: GrpcTransportOptions,
     services: readonly UnaryService[],
   ): void {
+    for (const service of services) this.exposure.checkClients(service);
     const { server } = this.#listener;
     const clientService = onCall === undefined ? [] : [serviceOf(callPath)];
     const served = new Set([serviceOf(peerPath), ...clientService, ...services.map(({ name }) => name)]);

@@ -2,8 +2,9 @@ import { readdir } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
 import { choice, openTlsFiles, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
 import type { CommandLine, FlagTable, TlsFileNames, TlsFiles } from '@raft/cli/internal';
-import { describeExposure, readAuthOptions } from '../auth/options.js';
-import type { Exposure } from '../auth/options.js';
+import { isSafeWithoutTls } from '../auth/exposure.js';
+import type { Ports } from '../auth/exposure.js';
+import { readAuthOptions } from '../auth/options.js';
 import { detectStorage } from '../storages.js';
 import { UsageError } from '../usage-error.js';
 
@@ -63,7 +64,7 @@ function readForTokens(line: CommandLine): Partial<TlsFileNames> {
   return files;
 }
 
-interface CertificateOptions extends Omit<Exposure, 'needsTls'> {
+interface CertificateOptions extends Ports {
   readonly tls: TlsOptions | undefined;
   readonly id: string;
   readonly advertise: string;
@@ -86,7 +87,7 @@ export async function openCertificates(options: CertificateOptions, logger: Logg
   const host = options.discovery ? undefined : parseAddress(advertise, '--advertise').host;
   const isReachable = host !== '0.0.0.0' && host !== '::';
   for (const risk of files.describeRisks(isReachable ? host : undefined)) logger('warn', risk, { event: 'tls_risk' });
-  if (describeExposure({ ...options, needsTls: false }) !== undefined && (await hasPublicRoot(files.ca))) {
+  if (!options.insecure && !isSafeWithoutTls(options) && (await hasPublicRoot(files.ca))) {
     logger(
       'warn',
       `ANYONE with a client certificate from a public CA can connect to ${options.listen || 'this node'}: --tls-ca contains a public CA. ` +

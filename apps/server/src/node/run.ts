@@ -3,7 +3,7 @@ import { isatty } from 'node:tty';
 import { forceExit } from '@raft/cli/internal';
 import { totalMemoryBytes } from '@raft/kv/internal';
 import { isDiskStall } from '@raft/core/internal';
-import { describeEtcdExposure, describeExposure, describeHttpExposure } from '../auth/options.js';
+import { describeOpenPorts } from '../auth/exposure.js';
 import { startServer } from './compose.js';
 import type { RunningServer } from './compose.js';
 import { canGrowHeap, growHeapFaster } from './heap-growth.js';
@@ -124,11 +124,7 @@ function announce(server: RunningServer, options: ServerOptions, log: Log): void
     const caveat = waitsFor === undefined ? '' : ` (not serving reads yet: waiting for ${waitsFor})`;
     log.logger('info', `up, ${where}${caveat}`, { event: 'up', ...fields, ready: waitsFor === undefined });
   });
-  const needsTls = tls?.optional === false;
-  const exposure = transport.listens ? describeExposure({ ...options, needsTls }) : undefined;
-  for (const warning of [exposure, describeHttpExposure(options), describeEtcdExposure(options, needsTls)]) {
-    if (warning !== undefined) log.logger('warn', warning, { event: 'unprotected_port' });
-  }
+  for (const warning of describeOpenPorts(options)) log.logger('warn', warning, { event: 'unprotected_port' });
 }
 
 async function end(ending: Ending, starting: Promise<RunningServer>, log: Log): Promise<never> {

@@ -24,6 +24,8 @@ export interface UnaryService {
   /** The name with its package, such as `kv.v1.KV`. */
   readonly name: string;
   readonly methods: Readonly<Record<string, UnaryMethod>>;
+  /** Whether the methods reject callers without a valid token. It works like `CallHandler.checksTokens`. */
+  readonly checksTokens?: boolean | undefined;
 }
 
 /** These may take longer than the default timeout. The client's own deadline aborts them. */
@@ -56,7 +58,7 @@ export function kvUnaryService(node: KvNode, options: KvServiceOptions = {}): Un
       }
     };
   }
-  return { name: 'kv.v1.KV', methods };
+  return { name: 'kv.v1.KV', methods, checksTokens: context.access.checksTokens };
 }
 
 function perform(context: ServiceContext, route: Route, payload: Uint8Array, options: RouteOptions): unknown {

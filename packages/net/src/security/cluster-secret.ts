@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from '@raft/core';
+import { checkOptional } from '@raft/core/internal';
 import type { Hello } from '@raft/proto/internal';
 
 /** A secret that only the nodes of a cluster share. */
@@ -26,8 +27,13 @@ export class ClusterSecret {
   /** Throws {@link InvalidArgumentError} without a token. */
   constructor({ tokens, optional = false }: ClusterToken) {
     if (crypto === undefined) throw new InvalidArgumentError('clusterToken is supported only on Node.js');
-    if (tokens.length === 0 || tokens.includes(''))
-      throw new InvalidArgumentError('clusterToken must contain at least one token, and no token may be empty');
+    const isSet = (token: unknown): boolean => typeof token === 'string' && token !== '';
+    if (!Array.isArray(tokens) || tokens.length === 0 || !tokens.every(isSet)) {
+      throw new InvalidArgumentError(
+        'invalid clusterToken: tokens must contain at least one token, and no token may be empty or undefined',
+      );
+    }
+    checkOptional('clusterToken.optional', optional, 'boolean');
     this.#tokens = tokens;
     this.#isOptional = optional;
   }

@@ -8,6 +8,12 @@ export interface TokenOptions {
    * requests still reach the handler, which must reject them. Default: all clients count as authenticated.
    */
   readonly isValidToken?: ((token: string) => boolean) | undefined;
+  /**
+   * Allows a port that anyone on the network can use as a peer or a client. It does not turn off credentials that are set.
+   * Default false: unless the address is loopback, the transport starts only with mutual `tls`, or with a `clusterToken`
+   * and, if it serves clients, the service's `tokens`.
+   */
+  readonly insecure?: boolean | undefined;
 }
 
 /** Maximum frame or message size for an unauthenticated client: enough to send a request and learn why it failed. */

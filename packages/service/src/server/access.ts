@@ -27,6 +27,13 @@ export interface Permission {
   readonly isOnlyForMembers?: boolean;
 }
 
+const protectedNodes = new WeakSet<object>();
+
+/** Whether a service of this node requires tokens. Another port of the node must not bypass them. */
+export function hasTokens(node: object): boolean {
+  return protectedNodes.has(node);
+}
+
 /** Authorizes client requests. Every request is checked here before it runs, regardless of transport. */
 export class Access {
   readonly #tokens: Tokens | undefined;
@@ -34,8 +41,13 @@ export class Access {
   readonly #grants = new WeakMap<Caller, Grant>();
 
   /** If `tokens` is undefined, all requests are allowed. */
-  constructor(tokens: Tokens | undefined) {
+  constructor(node: object, tokens: Tokens | undefined) {
     this.#tokens = tokens && bindContext(tokens);
+    if (this.checksTokens) protectedNodes.add(node);
+  }
+
+  get checksTokens(): boolean {
+    return this.#tokens !== undefined;
   }
 
   /** Throws {@link RaftError} `RAFT_UNAUTHENTICATED` or `RAFT_PERMISSION_DENIED`. */
@@ -51,7 +63,8 @@ export class Access {
   }
 
   #grantOf(caller: Caller | undefined, tokens: Tokens): Grant | undefined {
-    if (caller?.token === undefined) return undefined;
+    // An empty token would match a lookup that compares it with an empty environment variable.
+    if (caller?.token === undefined || caller.token === '') return undefined;
     const known = this.#grants.get(caller);
     if (known?.role !== undefined) return known;
     const grant = requireSync(tokens(caller.token), 'tokens');

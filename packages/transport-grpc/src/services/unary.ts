@@ -24,6 +24,8 @@ export interface UnaryService {
   /** The fully qualified service name, such as `kv.v1.KV`. */
   readonly name: string;
   readonly methods: Readonly<Record<string, UnaryMethod>>;
+  /** Whether the methods reject callers without a valid token. It works like `CallHandler.checksTokens`. */
+  readonly checksTokens?: boolean | undefined;
 }
 
 type Callback = sendUnaryData<Uint8Array>;

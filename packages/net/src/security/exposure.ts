@@ -1,0 +1,58 @@
+import { InvalidArgumentError } from '@raft/core';
+import type { Address, CallHandler } from '@raft/core';
+import { checkOptional } from '@raft/core/internal';
+import type { TokenOptions } from '../server/unauthenticated.js';
+
+const loopback = /^(localhost|127(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}|\[::1\]):\d+$/i;
+
+/** Whether only this machine can connect. Any other name may resolve to a network address, now or later. */
+export function isLocalOnly(address: Address): boolean {
+  return loopback.test(address);
+}
+
+/**
+ * Describes why a port is refused. The last sentence matters: a member that suddenly requires credentials cannot talk to
+ * the others.
+ */
+export function describeOpenPort(address: string, risk: string, remedy: string): string {
+  return (
+    `cannot listen on ${address}: anyone who can reach it could ${risk}; ${remedy}, or listen on a loopback address. ` +
+    'For a running cluster, see "Protect a running cluster" in docs/operations/security.md'
+  );
+}
+
+/** Keeps a transport from opening its port to unauthenticated peers and clients on other machines. */
+export class Exposure {
+  readonly #listen: Address;
+  readonly #needsTokens: boolean;
+  readonly #hasTokenCheck: boolean;
+
+  constructor(options: TokenOptions & { readonly listen: Address }, requiresCertificate: boolean) {
+    checkOptional('insecure', options.insecure, 'boolean');
+    this.#listen = options.listen;
+    this.#needsTokens = options.insecure !== true && !requiresCertificate && !isLocalOnly(options.listen);
+    this.#hasTokenCheck = Boolean(options.isValidToken);
+  }
+
+  /** Throws {@link InvalidArgumentError} if anyone could connect as a peer. */
+  checkPeers(hasClusterToken: boolean): void {
+    if (!this.#needsTokens || hasClusterToken) return;
+    this.#refuse('connect as a peer and change all data', "set the transport's clusterToken or tls");
+  }
+
+  /** Throws {@link InvalidArgumentError} if a call handler or a unary service would serve anyone. */
+  checkClients({ checksTokens }: Pick<CallHandler, 'checksTokens'>): void {
+    // The transport cannot look into a custom handler. An application that sets `isValidToken` must reject other clients.
+    if (!this.#needsTokens || (checksTokens ?? this.#hasTokenCheck)) return;
+    this.#refuse(
+      'send requests as a client, because clusterToken applies only to peers',
+      checksTokens === false
+        ? "set the service's tokens or the transport's tls"
+        : "check caller.token in your handler and set the transport's isValidToken, set its tls",
+    );
+  }
+
+  #refuse(risk: string, remedy: string): never {
+    throw new InvalidArgumentError(describeOpenPort(this.#listen, risk, remedy));
+  }
+}
