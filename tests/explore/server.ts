@@ -243,8 +243,12 @@ export class Server {
     for (const [id, progress] of state.leader?.progress ?? []) if (stores[id]) progress.storeSeenAt = 0;
     for (const id of Object.keys(stores)) state.verifiedStores.delete(id);
     if (state.leaderCommit <= state.log.commitIndex) state.leaderCommit = 0;
-    if (this.disk.unsynced.length === 0)
-      state.writeSequence = state.persistedSequence = state.hardStateSequence = state.disk.rejectedSequence = 0;
+    // No run is idle for long enough to write the commit index alone. The simulator covers that write.
+    state.wroteAt = Infinity;
+    if (this.disk.unsynced.length === 0) {
+      state.writeSequence = state.persistedSequence = state.hardStateSequence = 0;
+      state.disk.awaitedSequence = state.disk.rejectedSequence = 0;
+    }
     if (this.isTimed) return;
     // Safety must not depend on clocks, so every promise to a leader has already expired.
     Object.assign(state, { leaderContactAt: -Infinity, promisedAt: -Infinity, earlierPromiseEndsAt: -Infinity });

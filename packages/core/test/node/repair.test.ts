@@ -68,6 +68,8 @@ test('acknowledgments of earlier entries do not cancel the transfer', async () =
   }
   await shop.clock.advance(1000);
   expect(outcome).toMatchObject({ value: { ok: true } });
+  storage.append = append;
+  await shop.clock.advance(10);
 });
 
 test('refuses to overwrite the majority, until one of its members leads', async () => {

@@ -61,3 +61,27 @@ test.each([0, 20])(
     expect(errors()[0]).toMatch(/stopped: .*a majority has lost its data.*reverted VM snapshots.*storage recover/);
   },
 );
+
+test.each(['stopped cleanly', 'crashed after an idle second'])(
+  'the member with the last copy of a write keeps it if it %s',
+  async (end) => {
+    cluster = testCluster();
+    const holder = await cluster.elect();
+    const copies = [await copyStorage('2'), await copyStorage('3')];
+    await write(holder, 1);
+    const { lastIndex, term } = holder.node.status();
+    cluster.network.isolate('1');
+    await (end === 'stopped cleanly' ? holder.node.stop() : cluster.clock.advance(1000));
+    const disk = await copyStorage('1');
+    await holder.node.stop();
+    await restart('2', copies[0]);
+    await restart('3', copies[1]);
+    await cluster.clock.advance(1000);
+    await write(cluster.member('2'), 1);
+    cluster.network.heal();
+    await restart('1', disk);
+    await cluster.clock.advance(1000);
+    expect(errors()[0]).toMatch(/stopped: .*a majority has lost its data/);
+    expect(disk.appends.flatMap(({ entries }) => entries).at(-1)).toMatchObject({ index: lastIndex, term });
+  },
+);

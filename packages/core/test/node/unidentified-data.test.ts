@@ -8,7 +8,7 @@ import { tappedStorage } from './support/tapped-storage.js';
 const emptyStorage = () => tappedStorage(memoryStorage(), { hasIdentity: true });
 
 /** Stops founder 3 after `writes` writes, removes it, and restarts it with its data. */
-async function removeFounder(writes: number): Promise<TestCluster> {
+async function removeFounder(writes: number, { crashes = false } = {}): Promise<TestCluster> {
   const cluster: TestCluster = testCluster({
     storage: emptyStorage,
     transport: () => ({
@@ -20,6 +20,10 @@ async function removeFounder(writes: number): Promise<TestCluster> {
   });
   onTestFinished(() => cluster.end());
   const { node } = await cluster.elect();
+  const { storage } = cluster.member('3');
+  const { append } = storage;
+  // As in a crash, the commit index reaches the disk only along with entries.
+  if (crashes) storage.append = async (batch) => (batch.entries.length > 0 ? append(batch) : undefined);
   await cluster.clock.advance(1000);
   for (let count = 0; count < writes; count++) watch(node.propose('write'));
   await cluster.clock.advance(1000);
@@ -38,8 +42,8 @@ async function addAgain({ clock, member }: TestCluster) {
   return outcome;
 }
 
-test('refuses a removed founder that stopped before the first write, and names a fix that works', async () => {
-  const cluster = await removeFounder(0);
+test('refuses a removed founder that crashed before the first write, and names a fix that works', async () => {
+  const cluster = await removeFounder(0, { crashes: true });
   const { error } = await addAgain(cluster);
   expect(error).toMatchObject({
     code: 'RAFT_MEMBER_UNREACHABLE',
@@ -53,4 +57,9 @@ test('refuses a removed founder that stopped before the first write, and names a
 
 test('accepts the data of a removed founder that has stored a write', async () => {
   expect((await addAgain(await removeFounder(1))).value).toMatchObject({ voters: ['1', '2', '3'] });
+});
+
+test('accepts the data of a removed founder that stopped cleanly before the first write', async () => {
+  const cluster = await removeFounder(0);
+  expect((await addAgain(cluster)).value).toMatchObject({ voters: ['1', '2', '3'] });
 });

@@ -13,6 +13,7 @@ export function isDiskSlow({ disk, options }: RaftState): boolean {
 }
 
 export function writeStarted({ disk, log, now, role, writeSequence }: RaftState): void {
+  disk.awaitedSequence = writeSequence;
   disk.writeTimes.started(writeSequence, now);
   disk.lag.started(writeSequence, log.lastIndex, now, role === 'leader');
   if (disk.pendingSince === Number.POSITIVE_INFINITY) disk.pendingSince = now;
@@ -24,7 +25,7 @@ export function writeCompleted(state: RaftState, sequence: number, completedAt: 
   disk.writeTimes.completed(sequence, completedAt);
   disk.lag.completed(sequence, completedAt);
   const wasLate = now - disk.pendingSince >= options.electionTimeoutMs.min;
-  disk.pendingSince = sequence >= state.writeSequence ? Number.POSITIVE_INFINITY : now;
+  disk.pendingSince = sequence >= disk.awaitedSequence ? Number.POSITIVE_INFINITY : now;
   // This node could not vote while its disk was stalled. Reset the election timer to give candidates time to retry.
   if (wasLate && state.isFollower()) state.drawElectionTimeout();
   if (disk.retrySequence !== undefined && sequence >= disk.retrySequence) clearDiskFull(state);
@@ -32,13 +33,15 @@ export function writeCompleted(state: RaftState, sequence: number, completedAt: 
 
 /**
  * Handles a write that failed because the disk is full. The contents of all writes from `sequence` onward will be
- * written again. Returns false if this failure has already been handled.
+ * written again. Returns false if this failure has already been handled, or nothing waits for those writes.
  */
 export function diskIsFull(state: RaftState, sequence: number): boolean {
   const { disk } = state;
   if (sequence <= disk.rejectedSequence) return false;
   disk.rejectedSequence = state.writeSequence;
   state.log.rejected(sequence);
+  // Only the commit index was lost. The next entry finds out whether the disk is still full.
+  if (disk.awaitedSequence < Math.min(sequence, state.writeSequence)) return false;
   disk.writeTimes.rejected();
   disk.lag.rejected();
   if (state.hardStateSequence >= sequence) state.hardStateDirty = true;

@@ -127,8 +127,8 @@ export class AddressCheck {
    * Rejects a new member that has a log but no cluster UUID. The log may come from another cluster and still match this
    * one by index and term. Nodes with a different UUID are already rejected by the handshake.
    *
-   * This also rejects a former founder of this cluster that stopped before the first write. The commit index is stored
-   * only along with later entries, so after a restart its UUID is uncommitted again. The handshake then cannot tell it
+   * This also rejects a former founder of this cluster that crashed before it stored its commit index (see
+   * `stored-commit.ts`), because its UUID is then uncommitted again. The handshake then cannot tell it
    * from another cluster's founder. Wiping it is safe, because a nonmember has no data that the cluster needs.
    */
   #foreignData(id: NodeId, address: Address, identity: MemberIdentity | undefined): string | undefined {
