@@ -48,7 +48,10 @@ it('logs the progress of a slow startup, then logs readiness once', async () => 
     (waitsFor) => void lines.push(`up ${waitsFor}`),
   );
   await vi.advanceTimersByTimeAsync(11_000);
-  expect(lines).toEqual(['not ready yet: applied 3 of 10 entries', 'not ready yet: applied 3 of 10 entries']);
+  expect(lines).toEqual([
+    'not ready yet: applied the log up to index 3 of 10',
+    'not ready yet: applied the log up to index 3 of 10',
+  ]);
   node.status = { ...node.status, appliedIndex: 10 };
   await vi.advanceTimersByTimeAsync(11_000);
   expect(lines.slice(2)).toEqual(['up undefined', 'ready: serving reads']);
@@ -79,7 +82,7 @@ it.each([
   expect(ups).toEqual(early);
   await vi.advanceTimersByTimeAsync(3000);
   expect(ups).toEqual(late);
-  expect(lines).toEqual(appliedIndex === 3 ? ['not ready yet: applied 3 of 10 entries'] : []);
+  expect(lines).toEqual(appliedIndex === 3 ? ['not ready yet: applied the log up to index 3 of 10'] : []);
   node.status = { ...node.status, leaderId: '2', appliedIndex: 10 };
   await vi.advanceTimersByTimeAsync(1000);
   expect([ups.length, lines.at(-1)]).toEqual([1, 'ready: serving reads']);

@@ -8,10 +8,15 @@ const forms = 'index:N, or a time with its zone, such as 2027-01-04T13:00:00Z';
 /** A point in an archive. A time needs its zone, and an index its prefix, because a restore to the wrong point is hard to notice. */
 export function point(name: string, describe: string): Flag<Point | undefined> {
   return custom(name, `${describe}: ${forms}`, (given, source): Point => {
-    const parsed = /^index:\d{1,15}$/.test(given) ? Number(given.slice('index:'.length)) : parseTime(given);
+    const parsed = given.startsWith('index:') ? parseIndex(given.slice('index:'.length)) : parseTime(given);
     if (parsed !== undefined) return parsed;
     throw new UsageError(`invalid ${source} ${excerpt(given)}: must be ${forms}`);
   });
+}
+
+/** Returns undefined unless the text is a log index that a number holds exactly. */
+export function parseIndex(text: string): number | undefined {
+  return /^\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
 function parseTime(text: string): Date | undefined {

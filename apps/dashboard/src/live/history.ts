@@ -23,11 +23,13 @@ export function addSample(history: readonly Sample[], report: LiveReport, at: nu
   const commitIndex = Math.max(last?.commitIndex ?? 0, ...known.map((status) => status.commitIndex));
   // Throughput is unknown after a connection gap, because the writes could have happened at any time during it.
   const isNext = last !== undefined && last.commitIndex > 0 && at < last.at + 5 * everyMs;
+  const writes = isNext ? ((commitIndex - last.commitIndex) * 1000) / (at - last.at) : Infinity;
   const leader = leaderOf(report);
   const sample: Sample = {
     at,
     commitIndex,
-    writes: isNext ? ((commitIndex - last.commitIndex) * 1000) / (at - last.at) : undefined,
+    // A cluster that starts over or heals skips a million indexes for each second of its predecessor.
+    writes: writes < 1e6 ? writes : undefined,
     p99: Math.max(0, ...known.map(({ writeP99Ms = 0 }) => writeP99Ms)) || undefined,
     lag: leader && Math.max(...report.nodes.map((node) => lagOf(node, leader))),
     heap: report.heap,

@@ -45,7 +45,7 @@ export function logStartup(
     else if (now >= busyAt + leaderlessMs) upOnce('a leader');
     if (isReplaying && now >= loggedAt + progressIntervalMs) {
       loggedAt = now;
-      logger('info', `not ready yet: applied ${appliedIndex} of ${commitIndex} entries`, {
+      logger('info', `not ready yet: applied the log up to index ${appliedIndex} of ${commitIndex}`, {
         event: 'replaying',
         appliedIndex,
         commitIndex,

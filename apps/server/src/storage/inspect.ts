@@ -24,7 +24,7 @@ function describeRecord({ file, offset, size, state, kind, index, term, type, no
 
 /** Uses fixed-width columns because the output is streamed. An oversized cell shifts the rest of its line. */
 function line(cells: readonly string[]): string {
-  const widths = [24, 10, 8, 8, 10, 10, 6, 14];
+  const widths = [24, 10, 8, 8, 10, 16, 6, 14];
   return cells
     .map((cell, at) => cell.padEnd(widths[at] ?? 0))
     .join(' ')
