@@ -1,4 +1,4 @@
-import type { Codec, LogIndex, StateMachine } from '@raft/core';
+import type { Codec, LogIndex, ReadLevel, StateMachine } from '@raft/core';
 import { withTraits } from '@raft/core/internal';
 import type { StateMachineClientOptions } from '@raft/service';
 import type { Release } from '../versions/reminders.js';
@@ -11,13 +11,15 @@ interface KeyList extends StateMachine<string, LogIndex, undefined, string[]> {
 export interface HostedApp {
   readonly machine: StateMachine<unknown>;
   readonly release?: Release;
+  /** Whether its node must refuse to start. */
+  readonly isFaulty?: boolean;
   /** The keys that it has applied. */
   keys(): string[];
 }
 
 export interface AppClient extends AsyncDisposable {
   propose(key: string): Promise<LogIndex>;
-  read(query: undefined, limits: { timeoutMs: number }): Promise<string[]>;
+  read(query: undefined, limits: { timeoutMs: number; level?: ReadLevel }): Promise<string[]>;
 }
 
 export type AppConnectOptions = Omit<StateMachineClientOptions<KeyList>, 'stateMachine'>;
@@ -29,6 +31,7 @@ export function appMachine(canSnapshot: () => boolean = () => true): KeyList {
     codec: json(),
     resultCodec: json(),
     answerCodec: json(),
+    hasIsolatedSnapshots: true,
     async apply(entries) {
       keys.push(...entries.map(({ command }) => command));
       return entries.map(({ index }) => index);

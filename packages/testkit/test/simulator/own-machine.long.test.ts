@@ -119,8 +119,9 @@ describe('a state machine under test', () => {
     expect(await failureOf(() => new Forgetful())).toBeDefined();
   });
 
-  it('fails if its snapshot includes commands applied after the call', async () => {
+  it('fails if it sets hasIsolatedSnapshots, but its snapshot includes later commands', async () => {
     class Late extends Bank {
+      readonly hasIsolatedSnapshots = true;
       override async *snapshot(): AsyncGenerator<Uint8Array> {
         yield new Uint8Array();
         await new Promise((resolve) => void setImmediate(resolve));

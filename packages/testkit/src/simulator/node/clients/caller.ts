@@ -1,5 +1,5 @@
 import { NodeStoppedError, PartialFailureError, RaftError } from '@raft/core';
-import type { Address, LogIndex, NodeId, ReadLevel, SessionPosition } from '@raft/core';
+import type { Address, LogIndex, NodeId, ReadLevel, ReadOptions, SessionPosition } from '@raft/core';
 import type { InternalProposeOptions } from '@raft/core/internal';
 import type { Operation } from '../../../checker/history.js';
 import type { PlacedOperation } from '../../../checker/sequential.js';
@@ -259,12 +259,16 @@ export abstract class SimulatedClient {
   // Reads
 
   async read(member: NodeMember, query: unknown, level: ReadLevel = 'linearizable'): Promise<Outcome<unknown>> {
-    const outcome = await this.#call(member, (node) => node.read(query, { timeoutMs: this.#timeoutMs(), level }));
+    const outcome = await this.#call(member, (node) => this.readFrom(node, query, { timeoutMs: this.#timeoutMs(), level }));
     const { counts } = this.scene.coverage;
     counts[outcome.end === 'done' ? 'readsAnswered' : 'readsRefused']++;
     if (outcome.end === 'done' && level === 'lease') counts.leaseReads++;
     if (outcome.end === 'done' && member.status?.role === 'follower') counts.readsOnFollowers++;
     return outcome;
+  }
+
+  protected readFrom(node: SimulatedNode, query: unknown, options: ReadOptions): Promise<unknown> {
+    return node.read(query, options);
   }
 
   /** Picks one of the read levels that the profile enables, together with the guarantee to check. */

@@ -130,7 +130,7 @@ export class OwnApplication implements Application {
   }
 }
 
-class OwnMachineClient extends SimulatedClient {
+export class OwnMachineClient extends SimulatedClient {
   readonly #application: OwnApplication;
 
   constructor(application: OwnApplication, ...rest: ConstructorParameters<typeof SimulatedClient>) {

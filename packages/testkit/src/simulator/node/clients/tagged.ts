@@ -1,4 +1,5 @@
 import type { Applied, AttachContext, Codec, CommandVersions, StateMachine } from '@raft/core';
+import { traitsOf } from '@raft/core/internal';
 import { concat } from '../../../values.js';
 import type { Machine } from '../cluster/machine.js';
 
@@ -51,10 +52,15 @@ export class TaggedMachine implements Machine {
   readonly resultCodec?: Codec<unknown>;
   readonly commandVersions?: CommandVersions<Uint8Array>;
   readonly upgraded?: (version: number) => void;
+  readonly hasIsolatedReads: boolean;
+  readonly hasIsolatedSnapshots: boolean;
   readonly #inner: AnyMachine;
 
   constructor(inner: AnyMachine) {
     this.#inner = inner;
+    this.hasIsolatedReads = inner.hasIsolatedReads === true;
+    // This wrapper hides the traits by which a node recognizes the snapshots of a definition.
+    this.hasIsolatedSnapshots = inner.hasIsolatedSnapshots === true || traitsOf(inner).hasStableChunks === true;
     const { resultCodec, commandVersions: versions } = inner;
     if (resultCodec !== undefined) this.resultCodec = placedCodec(resultCodec);
     if (versions !== undefined)

@@ -13,14 +13,16 @@ export interface VersionedCommand extends Applied<Uint8Array> {
   readonly commandVersion: number;
 }
 
-type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach' | 'digest';
+type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach' | 'digest' | 'hasIsolatedReads' | 'hasIsolatedSnapshots';
 
 /** The members that a wrapper must have exactly if the wrapped machine has them, because the node checks for them. */
 export function optionalMembers<Result, Query, Answer>(
   machine: StateMachine<Uint8Array, Result, Query, Answer>,
 ): Pick<StateMachine<Uint8Array, Result, Query, Answer>, OptionalMember> {
-  const { resultCodec, commandVersions } = machine;
+  const { resultCodec, commandVersions, hasIsolatedReads, hasIsolatedSnapshots } = machine;
   return {
+    ...(hasIsolatedReads && { hasIsolatedReads }),
+    ...(hasIsolatedSnapshots && { hasIsolatedSnapshots }),
     ...(resultCodec && { resultCodec }),
     ...(commandVersions && { commandVersions }),
     ...(machine.upgraded && { upgraded: machine.upgraded.bind(machine) }),
@@ -39,7 +41,7 @@ export async function replay<Command extends VersionedCommand>(
   let version = 0;
   for (const one of commands) {
     const { index, term, command, commandVersion } = one;
-    if (commandVersion > version) machine.upgraded?.((version = commandVersion));
+    if (commandVersion > version) await machine.upgraded?.((version = commandVersion));
     const [result] = await machine.apply([{ index, term, command }]);
     await onResult?.(one, result);
   }
@@ -59,8 +61,10 @@ export function watchMachine<Result, Query, Answer>(
     ...(machine.appliedIndex === undefined ? {} : { appliedIndex: () => machine.appliedIndex!() }),
     ...(machine.sync && { sync: machine.sync.bind(machine) }),
     apply(entries) {
+      // The state machine may change the bytes.
+      const given = entries.map((entry) => ({ ...entry, command: new Uint8Array(entry.command) }));
       const results = machine.apply(entries);
-      return results instanceof Promise ? results.then((all) => report(entries, all)) : report(entries, results);
+      return results instanceof Promise ? results.then((all) => report(given, all)) : report(given, results);
     },
     query: (query) => machine.query(query),
     snapshot: () => machine.snapshot(),

@@ -8,6 +8,7 @@ import { digest } from '../../shared/trace.js';
  * therefore differ while all checks of results and histories stay in force.
  */
 export class MarkedStore extends KvStateMachine {
+  readonly hasIsolatedSnapshots = true;
   mark = 0;
   /** Returns the mark that the command at this index sets, if any. */
   markAt: ((index: LogIndex) => number | undefined) | undefined;

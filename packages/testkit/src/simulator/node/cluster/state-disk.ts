@@ -65,9 +65,7 @@ export class StateDisk {
     return {
       ...optionalMembers(machine),
       ...(syncClock && { sync: () => this.#sync(syncClock, generation) }),
-      upgraded: (raised) => {
-        if (raised > commandVersion) machine.upgraded?.((commandVersion = raised));
-      },
+      upgraded: (raised) => (raised > commandVersion ? machine.upgraded?.((commandVersion = raised)) : undefined),
       appliedIndex: async () => {
         const { index, chunks } = this.#copy;
         if (index > 0) await machine.restore(streamOf(chunks));
