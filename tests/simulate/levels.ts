@@ -1,5 +1,6 @@
 import { packageLevels } from '../../packages/testkit/src/simulator/batch/levels.js';
 import type { Level, Levels } from '../../packages/testkit/src/simulator/batch/levels.js';
+import { carelessCoverage, drawCarelessProfile, simulateCareless } from './careless/node.js';
 import { simulateRows, simulateTables, simulateVersions } from './deploys.js';
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
@@ -21,11 +22,17 @@ export const levels: Levels = {
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
   'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
   rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },
+  'node-careless': {
+    simulate: (options) => simulateCareless(options),
+    drawProfile: drawCarelessProfile,
+    coverage: carelessCoverage,
+  },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
   directory: deployment({ storage: 'directory' }),
   scratch: deployment({ storage: 'scratch' }),
   memory: deployment({ storage: 'memory' }),
   'membership-versions': deployment({ app: 'versioned' }),
+  'membership-careless': deployment({ app: 'careless' }),
   operator: { simulate: simulateOperator, drawProfile: drawOperatorProfile, coverage: operatorCoverage },
 };

@@ -6,7 +6,8 @@ import { MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js
 import { integerFlag } from './flags.js';
 import { levels } from './levels.js';
 
-const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|operator]
+const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|
+                       node-careless|membership-careless|operator]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
               [--log] [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
@@ -17,6 +18,7 @@ each fault. Without --level, the seeds run at the node level and then at the rec
 The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
 node-tables deploys the releases of a definition with tables that logs commands.
 rows logs rows on members whose code differs, and switches to and from replicate: 'commands'.
+The two -careless levels generate handwritten state machines that await in random places and share their buffers.
 operator follows the manual's membership procedures, with ordinary slips, on the real connection layer.`;
 
 function parse() {

@@ -6,6 +6,7 @@ import type { Process } from '../../../packages/testkit/src/simulator/shared/pro
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import type { VersionedApp } from './versioned-app.js';
 import { type AppClient, appMachine } from './app-machine.js';
+import type { CarelessApp } from './careless-app.js';
 import type { Jobs } from './checks/jobs.js';
 import { Progress } from './checks/progress.js';
 import type { PendingCall } from './checks/progress.js';
@@ -15,6 +16,7 @@ import type { Replica, Scene } from './scene.js';
 
 export interface ClientScene extends Scene {
   readonly allClients: Client[];
+  readonly careless: CarelessApp | undefined;
   readonly jobs: Jobs;
   readonly network: Network;
   readonly versions: VersionedApp | undefined;
@@ -62,7 +64,9 @@ export class Client {
     this.kv = new KvClient({ ...options, owner: this.name });
     if (scene.profile.app !== 'none')
       this.app =
-        scene.versions?.connect(options, home?.app.release) ?? connect({ ...options, stateMachine: appMachine() });
+        scene.versions?.connect(options, home?.app.release) ??
+        scene.careless?.connect(options) ??
+        connect({ ...options, stateMachine: appMachine() });
     this.kv.whileLeader('shared', (context) => this.#hold(context), { ttlMs: scene.profile.ttlMs });
     if (scene.profile.family === 'outages') this.#startTimedCron();
     else this.#startCron('shared', 10_000, (time) => scene.jobs.started(`the cron run for ${time}`, this));

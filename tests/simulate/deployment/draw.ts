@@ -19,7 +19,9 @@ export const families: Record<DeploymentProfile['family'], Readonly<Record<strin
 /** The parameters that are fixed instead of drawn. `scenarios` names the faults. */
 export type Choices = Partial<DeploymentProfile> & { readonly scenarios?: readonly string[] };
 
-function drawFamily(rng: Rng, nodes: number | undefined, storage: Choices['storage']): DeploymentProfile['family'] {
+function drawFamily(rng: Rng, nodes: number | undefined, { app, storage }: Choices): DeploymentProfile['family'] {
+  // Only outages have a remote client.
+  if (app === 'careless' && (nodes ?? 3) >= 3 && rng.chance(0.4)) return 'outages';
   if (storage === 'scratch' && rng.chance(0.6)) return 'scratch';
   if (storage === 'directory' && rng.chance(0.25)) return 'scratch';
   if (rng.chance(0.7) || (nodes ?? 3) < 3) return 'incidents';
@@ -28,7 +30,7 @@ function drawFamily(rng: Rng, nodes: number | undefined, storage: Choices['stora
 }
 
 export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choices = {}): DeploymentProfile {
-  const { family = drawFamily(rng, nodes, fixed.storage) } = fixed;
+  const { family = drawFamily(rng, nodes, fixed) } = fixed;
   const kind = family === 'scratch' ? 'incidents' : family;
   const pick = <const T>(options: Record<typeof kind, readonly T[]>): T => rng.pick(options[kind]);
   const all = ['exact', 'cached', 'partial', 'healthChecked', 'seeds'] as const;

@@ -1,5 +1,6 @@
 import type { PlannedFault } from '../../../packages/testkit/src/simulator/shared/fault-schedule.js';
 import type { Range } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import type { Shape } from '../careless/shape.js';
 
 /** The wall clock at the start of a run, in milliseconds since 1970. */
 export const EPOCH_MS = 1.8e12;
@@ -17,8 +18,10 @@ export interface DeploymentProfile {
   /** Whether instances advertise host names, although discovery returns IP addresses. */
   readonly advertisesNames: boolean;
   readonly storage: 'memory' | 'scratch' | 'directory';
-  /** The application's own state machine. `versioned` is never drawn, and adds deploys of its releases to the run. */
-  readonly app: 'none' | 'plain' | 'unsnapshottable' | 'versioned';
+  /** The application's own state machine. The last two are never drawn: `versioned` adds deploys, and `careless` is generated. */
+  readonly app: 'none' | 'plain' | 'unsnapshottable' | 'versioned' | 'careless';
+  /** Replaces parts of the shape of a `careless` state machine. */
+  readonly shape?: Partial<Shape>;
   /** Whether that state machine goes through `nameCommands`. */
   readonly hasNamedCommands: boolean;
   readonly instances: number;

@@ -12,6 +12,7 @@ import { Client } from './client.js';
 import { discoveryFaults } from './platform/discovery.js';
 import { drawDeployment, families } from './draw.js';
 import type { Choices } from './draw.js';
+import { carelessSituations, demandAppProgress, failRestore, keepBursting } from './scenarios/careless.js';
 import { openings } from './scenarios/openings.js';
 import { beginDeploy, deploySituations, finishDeploys } from './scenarios/versions.js';
 import { World } from './world.js';
@@ -19,6 +20,7 @@ import type { Scenario } from './world.js';
 
 export function deploymentCoverage({ app, family, storage }: Choices): SituationCounter {
   if (app === 'versioned') return new SituationCounter(deploySituations, []);
+  if (app === 'careless') return new SituationCounter(carelessSituations, []);
   const drawn = [
     openings,
     families.incidents,
@@ -44,6 +46,10 @@ export async function simulateDeployment(options: RunOptions, fixed?: Choices, s
   const profile = drawDeployment(rng, options.nodes, fixed);
   const world = new World(profile, rng.fork(), new Trace({ log: options.log ?? false }));
   world.note(`profile ${JSON.stringify(profile)}`);
+  if (world.careless !== undefined) {
+    world.note(`shape ${JSON.stringify(world.careless.shape)}`);
+    keepBursting(world, rng.fork()).catch((error: unknown) => world.violated(error));
+  }
   await runUntil(
     world,
     Promise.race([keepCalling(world), countChecks(world), script?.(world, rng) ?? play(world, rng, options)]),
@@ -108,6 +114,11 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
     await endDeploy?.();
   }
   if (world.versions !== undefined) await finishDeploys(world, rng.fork(), recover);
+  if (world.careless !== undefined) {
+    await failRestore(world, rng.fork());
+    await recover(world);
+    await demandAppProgress(world, rng.fork());
+  }
   // Without this, the longer bounds of locks and cron might not expire after the last fault.
   await world.demandProgress(1000 + 3 * bounds.callMs);
   await checkSteadyState(world);

@@ -7,6 +7,7 @@ import { digest } from '../../../packages/testkit/src/simulator/shared/trace.js'
 import type { Trace } from '../../../packages/testkit/src/simulator/shared/trace.js';
 import { must, Violation } from '../../../packages/testkit/src/simulator/shared/violation.js';
 import { VersionedApp } from './versioned-app.js';
+import { CarelessApp } from './careless-app.js';
 import { boundsOf } from './checks/bounds.js';
 import type { Bounds } from './checks/bounds.js';
 import { Clusters } from './checks/clusters.js';
@@ -44,6 +45,7 @@ export class World {
   readonly discovery: Discovery;
   readonly trace: Trace;
   readonly versions: VersionedApp | undefined;
+  readonly careless: CarelessApp | undefined;
   violation: Error | undefined;
   /** Whether the application's state machine can take snapshots. */
   canSnapshot = true;
@@ -70,6 +72,7 @@ export class World {
     this.network = new Network(this.agenda, rng.fork(), profile.roundTripMs);
     this.discovery = new Discovery(this, rng.fork());
     this.versions = profile.app === 'versioned' ? new VersionedApp(this, rng.fork()) : undefined;
+    this.careless = profile.app === 'careless' ? new CarelessApp(this, rng.fork()) : undefined;
   }
 
   get running(): Instance[] {

@@ -259,7 +259,9 @@ export abstract class SimulatedClient {
   // Reads
 
   async read(member: NodeMember, query: unknown, level: ReadLevel = 'linearizable'): Promise<Outcome<unknown>> {
-    const outcome = await this.#call(member, (node) => this.readFrom(node, query, { timeoutMs: this.#timeoutMs(), level }));
+    const outcome = await this.#call(member, (node) =>
+      this.readFrom(node, query, { timeoutMs: this.#timeoutMs(), level }),
+    );
     const { counts } = this.scene.coverage;
     counts[outcome.end === 'done' ? 'readsAnswered' : 'readsRefused']++;
     if (outcome.end === 'done' && level === 'lease') counts.leaseReads++;

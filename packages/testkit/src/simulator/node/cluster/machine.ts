@@ -13,7 +13,15 @@ export interface VersionedCommand extends Applied<Uint8Array> {
   readonly commandVersion: number;
 }
 
-type OptionalMember = 'resultCodec' | 'commandVersions' | 'upgraded' | 'recovered' | 'attach' | 'digest' | 'hasIsolatedReads' | 'hasIsolatedSnapshots';
+type OptionalMember =
+  | 'resultCodec'
+  | 'commandVersions'
+  | 'upgraded'
+  | 'recovered'
+  | 'attach'
+  | 'digest'
+  | 'hasIsolatedReads'
+  | 'hasIsolatedSnapshots';
 
 /** The members that a wrapper must have exactly if the wrapped machine has them, because the node checks for them. */
 export function optionalMembers<Result, Query, Answer>(
