@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { Tokens } from '@raft/service';
 import { hostOf } from './host.js';
@@ -20,6 +20,19 @@ export function foreignOrigin(headers: IncomingHttpHeaders, hosts: readonly stri
   const isForeign = headers['sec-fetch-site'] === 'cross-site' || headers['sec-fetch-site'] === 'same-site';
   // Following a link is safe, because the linking page cannot read the response.
   return isForeign && headers['sec-fetch-mode'] !== 'navigate' ? 'cross-origin requests are not allowed' : undefined;
+}
+
+const proxyHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip'];
+
+/** Whether the client is on this machine. A reverse proxy or a sidecar also connects over loopback, so the headers count too. */
+export function isLocal({ headers, socket }: IncomingMessage): boolean {
+  const host = hostOf(headers.host ?? 'localhost').toLowerCase();
+  const isLocalHost = isLoopback(host) || ['localhost', '0.0.0.0', '::'].includes(host);
+  return isLocalHost && isLoopback(socket?.remoteAddress ?? '') && !proxyHeaders.some((name) => name in headers);
+}
+
+function isLoopback(address: string): boolean {
+  return address === '::1' || /^(?:::ffff:)?127(?:\.\d+){3}$/.test(address);
 }
 
 /** Returns why a request may not read the status, or undefined. Every role includes reading. */

@@ -59,7 +59,9 @@ export class Readiness {
       if (role === 'leader' && !healthy && !diskFull) return 'the disk or the state machine is stalled';
       return awaitsReadmission === true ? 'the node has lost its data, and its vote does not count yet' : undefined;
     } catch (error) {
-      const { appliedIndex, commitIndex } = this.#node.status();
+      const { appliedIndex, commitIndex, state: latest } = this.#node.status();
+      // Anyone may ask, and the error that stopped the node can quote its data.
+      if (latest !== 'running') return 'the node is stopped';
       if (appliedIndex < commitIndex) return `applying the log: at entry ${appliedIndex} of ${commitIndex}`;
       return error instanceof Error ? error.message : String(error);
     }

@@ -10,11 +10,11 @@ export function send(response: ServerResponse, code: number, body: unknown, head
 /** The node runs in another process or thread, and cannot be reached. */
 export class UnavailableError extends Error {}
 
-/** Ends a request whose handler has failed. An error in one response must not crash the process. */
-export function sendFailure(response: ServerResponse, error: unknown): void {
+/** Ends a request whose handler has failed. An error in one response must not crash the process. `shown` replaces its message. */
+export function sendFailure(response: ServerResponse, error: unknown, shown?: string): void {
   if (response.headersSent) response.destroy();
-  else if (error instanceof UnavailableError) send(response, 503, { error: error.message });
-  else send(response, 500, { error: error instanceof Error ? error.message : String(error) });
+  else if (error instanceof UnavailableError) send(response, 503, { error: shown ?? error.message });
+  else send(response, 500, { error: shown ?? (error instanceof Error ? error.message : String(error)) });
 }
 
 export function sendText(

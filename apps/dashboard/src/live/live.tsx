@@ -75,6 +75,7 @@ export function Live(): JSX.Element {
         <PreferenceButtons language={language} setLanguage={setLanguage} ui={ui} />
       </header>
       <Connection feed={feed} words={words} />
+      {report?.hidesNames && <p class="notice">{words.networkView}</p>}
       <main>
         {health !== undefined && <Health {...health} words={words} />}
         {report?.app && <Application app={report.app} showsRows={report.showsRows === true} words={words} />}

@@ -21,6 +21,8 @@ export interface LiveReport {
   readonly store?: StoreOverview;
   /** Present if the server has the `rows` page. */
   readonly showsRows?: true;
+  /** Present if names are left out, because the monitor has no tokens and the client is on another machine. */
+  readonly hidesNames?: true;
   /** Present only under `raft-cluster`, whose page can also control the cluster. */
   readonly local?: {
     readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;

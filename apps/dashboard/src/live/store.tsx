@@ -93,7 +93,9 @@ export function Store({ store, used, report, words }: StoreProps): JSX.Element {
           )}
         </p>
       )}
-      {!store.showsNames && lockCount + jobCount > 0 && <p class="hint names">{words.namesHidden}</p>}
+      {!store.showsNames && !report.hidesNames && lockCount + jobCount > 0 && (
+        <p class="hint names">{words.namesHidden}</p>
+      )}
     </section>
   );
 }

@@ -42,6 +42,8 @@ export interface LiveReport {
   readonly store?: object | undefined;
   /** Present if the monitor serves `/rows`. */
   readonly showsRows?: true;
+  /** Present if names are left out, because the monitor has no tokens and the client is on another machine. */
+  readonly hidesNames?: true;
   /** Set only by `raft-cluster`, whose page can also control the cluster. */
   readonly local?: LocalReport;
 }

@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
+import { hideInReport } from '../hide-names.js';
 import { privateHeaders, send } from '../responses.js';
 import type { LiveReport } from './report.js';
 import { viewerSockets } from './viewers.js';
@@ -18,9 +19,10 @@ export interface LiveSource {
 interface Viewer {
   readonly response: ServerResponse;
   readonly mayRead: () => boolean;
+  readonly hidesNames: boolean;
 }
 
-/** Sends the same server-sent events to all viewers. Without viewers, it is idle. */
+/** Sends the same reports, as server-sent events, to all viewers. Without viewers, it is idle. */
 export class LiveStream {
   readonly #source: LiveSource;
   readonly #maxViewers: number;
@@ -34,7 +36,7 @@ export class LiveStream {
   }
 
   /** Responds with the stream, until the client disconnects, the server closes or `mayRead` returns false. */
-  add(response: ServerResponse, mayRead: () => boolean): void {
+  add(response: ServerResponse, mayRead: () => boolean, hidesNames: boolean = false): void {
     const { socket } = response.req;
     // A stream ends with its connection, so a second one on that connection would never start.
     if (socket.destroyed || this.#viewers.has(socket)) return;
@@ -52,7 +54,7 @@ export class LiveStream {
       connection: 'close',
     });
     response.flushHeaders();
-    const viewer = { response, mayRead };
+    const viewer = { response, mayRead, hidesNames };
     this.#viewers.set(socket, viewer);
     // A failed write also closes the socket, which is handled next.
     response.on('error', () => {});
@@ -64,18 +66,22 @@ export class LiveStream {
   }
 
   #send(viewers: readonly Viewer[]): void {
-    let event: string | undefined;
-    for (const { response, mayRead } of viewers) {
+    let eventFor: ((hidesNames: boolean) => string) | undefined;
+    for (const { response, mayRead, hidesNames } of viewers) {
       endIfServerIsClosing(response);
       if (response.writableEnded || !isAllowed(mayRead)) endStream(response);
       // A slow reader skips events. Each event is a complete report, so it loses nothing.
-      else if (!response.writableNeedDrain) response.write((event ??= this.#nextEvent()));
+      else if (!response.writableNeedDrain) response.write((eventFor ??= this.#nextEvent())(hidesNames));
     }
   }
 
-  #nextEvent(): string {
+  #nextEvent(): (hidesNames: boolean) => string {
     const report = this.#source.report();
-    return report === undefined ? '' : `data: ${JSON.stringify(report)}\n\n`;
+    if (report === undefined) return () => '';
+    const encode = (shown: LiveReport): string => `data: ${JSON.stringify(shown)}\n\n`;
+    let whole: string | undefined;
+    let unnamed: string | undefined;
+    return (hidesNames) => (hidesNames ? (unnamed ??= encode(hideInReport(report))) : (whole ??= encode(report)));
   }
 
   #remove(socket: Socket): void {
