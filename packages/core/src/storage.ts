@@ -67,6 +67,13 @@ export interface Storage {
    */
   markAsCopy?(): Promise<void>;
 
+  /**
+   * Durably stores a backup of a state that differs from the other members, before their snapshot overwrites it. Resolves
+   * with its location, for the log. Keep the first backup and the latest one. On `RAFT_STORAGE_FULL`, the node refuses the
+   * snapshot for now. Without this method, the state is overwritten without a copy.
+   */
+  readonly saveDifferingState?: ((backup: AsyncIterable<Uint8Array>) => Promise<string>) | undefined;
+
   /** True if the data is lost when the process exits. A node then takes no snapshot when it stops. */
   readonly volatile?: boolean | undefined;
 

@@ -1,6 +1,7 @@
 /** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
 export { checkConsistency } from './consistency.js';
 export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
+export { saveDifferingState } from './differing-state.js';
 export { entryNote } from './entry-note.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
 export { isLockSocket, isStorageFile } from './file-names.js';

@@ -79,6 +79,7 @@ export class SetAside {
       createSnapshot: (meta) => this.#createSnapshot(meta),
       openSnapshot: () => storage.openSnapshot(),
       ...(storage.markAsCopy && { markAsCopy: storage.markAsCopy.bind(storage) }),
+      saveDifferingState: storage.saveDifferingState?.bind(storage),
       close: () => this.#work.then(() => storage.close()),
     };
   }

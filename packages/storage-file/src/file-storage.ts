@@ -16,7 +16,7 @@ import type {
 import { guard, guardLogger, logFailure, realTime, warnOfMisspeltOptions } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
-import { copyMarkerName } from '@raft/storage-common/internal';
+import { copyMarkerName, saveDifferingState } from '@raft/storage-common/internal';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem, Lane } from './disk/file-system.js';
@@ -335,6 +335,13 @@ class FileStorage implements Storage {
       await (await this.#fileSystem.open(path, 'create')).close();
       await this.#fileSystem.syncDirectory(directory);
     });
+  }
+
+  /** The backup is written with `node:fs`, so a storage on another file system saves none. */
+  get saveDifferingState(): Storage['saveDifferingState'] {
+    const { directory, fileSystem } = this.#options;
+    if (fileSystem !== undefined) return undefined;
+    return async (backup) => saveDifferingState(directory, this.#use().store.superblock.identity.groupId, backup);
   }
 
   close(): Promise<void> {

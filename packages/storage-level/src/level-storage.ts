@@ -16,7 +16,13 @@ import type {
   StorageIdentity,
 } from '@raft/core';
 import { bindContext, guard, guardLogger, logFailure, warnOfMisspeltOptions } from '@raft/core/internal';
-import { checkIdentity, copyMarkerName, MarkedAsCopyError, syncDirectory } from '@raft/storage-common/internal';
+import {
+  checkIdentity,
+  copyMarkerName,
+  MarkedAsCopyError,
+  saveDifferingState,
+  syncDirectory,
+} from '@raft/storage-common/internal';
 import { deleteGroup } from './compact/delete-group.js';
 import type { Database, DatabaseOptions } from './database.js';
 import { exists } from './disk/file-system.js';
@@ -287,6 +293,10 @@ class LevelStorage implements Storage {
   async markAsCopy(): Promise<void> {
     this.#use();
     return this.#shared.markAsCopy();
+  }
+
+  async saveDifferingState(backup: AsyncIterable<Uint8Array>): Promise<string> {
+    return saveDifferingState(this.#shared.directory, this.#use().groupId, backup);
   }
 
   async close(): Promise<void> {

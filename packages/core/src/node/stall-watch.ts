@@ -51,6 +51,8 @@ export class StallWatch {
         return reader && this.#wrapReader(reader);
       },
       ...(storage.markAsCopy && { markAsCopy: () => this.#track('mark the storage as a copy', storage.markAsCopy!()) }),
+      // A large backup takes long on a healthy disk too.
+      saveDifferingState: storage.saveDifferingState?.bind(storage),
       close: () => this.#track('close the storage', storage.close()),
     };
   }

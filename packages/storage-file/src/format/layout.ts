@@ -6,6 +6,7 @@ import { join } from 'node:path';
  *   LOCK                 empty; the process that has the storage open holds a lock on it
  *   LOCK-1a2b…           a socket that replaces that lock if the flock command is missing
  *   COPY-1a2b3c4d        empty; present only after `Storage.markAsCopy`
+ *   differing*           backups; present only after `Storage.saveDifferingState`
  *   store                the superblock: the identity of the store and the known durable position
  *   0000000001.log …     the segments of the log, numbered without gaps; the last one may still be all zeros
  *   0000000001.snapshot  the latest snapshot

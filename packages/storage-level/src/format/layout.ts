@@ -4,6 +4,7 @@
  *   LOCK             empty; the process that has the storage open holds a lock on it
  *   LOCK-1a2b…       a socket that replaces that lock if the flock command is missing
  *   COPY-1a2b3c4d    empty; present only after `Storage.markAsCopy`
+ *   differing*       backups; present only after `Storage.saveDifferingState`
  *   raft-level       the superblock: owner identity and the number of writes known to be durable            superblock.ts
  *   db/              the LevelDB database with the logs, votes and snapshots of all groups
  *                      keys                                                                                 keys.ts
