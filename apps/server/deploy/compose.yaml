@@ -6,6 +6,9 @@ x-node: &node
     context: ../../..
     dockerfile: apps/server/deploy/Dockerfile
   restart: unless-stopped
+  # These nodes have no credentials, and rely on their ports being published only on the host's loopback address.
+  # Before you publish a port elsewhere or share the network, replace this with tokens: see docs/operations/security.md.
+  environment: { RAFT_INSECURE: 'true' }
   # The store may use half of this. Without it, each node would count on half of the machine.
   mem_limit: 2g
 
