@@ -145,7 +145,7 @@ export class OwnMachineClient extends SimulatedClient {
     return this.#readAtSomeLevel(client);
   }
 
-  async lastWrite(member: NodeMember, client = this.name): Promise<Outcome<unknown>> {
+  async lastWrite(member: NodeMember, client: string = this.name): Promise<Outcome<unknown>> {
     const { own, submitted } = this.#application;
     const position = this.rng.whole(0, own.commands.length - 1);
     const tag = this.#application.nextTag();
@@ -184,7 +184,7 @@ export class OwnMachineClient extends SimulatedClient {
 
   async lastRead(
     member: NodeMember,
-    client = this.name,
+    client: string = this.name,
     level: 'linearizable' | 'lease' = 'linearizable',
   ): Promise<Outcome<unknown>> {
     const { key, query } = this.#chooseQuery();
