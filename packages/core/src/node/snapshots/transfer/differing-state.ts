@@ -2,7 +2,6 @@ import { NodeStoppedError, StorageError } from '../../../errors.js';
 import type { LogIndex } from '../../../types.js';
 import { describeThrown } from '../../../util/thrown.js';
 import type { SnapshotsHost } from '../host.js';
-import { isCorrupt } from '../restore.js';
 import type { SnapshotInstaller } from './installer.js';
 
 /**
@@ -45,7 +44,7 @@ export class DifferingState {
       logger('warn', message, { event: 'state_saved', path });
     } catch (error) {
       if (this.#isStopped) return;
-      if (error instanceof StorageError && !isCorrupt(error))
+      if (error instanceof StorageError && error.code !== 'RAFT_STORAGE_CORRUPT')
         throw new StorageError(error.code, `cannot save ${subject}: ${error.message}`, { cause: error });
       // The state cannot be read, so waiting would only keep this node behind forever.
       logger('error', `cannot save ${subject}: ${describeThrown(error)}; continuing without a copy`, {
