@@ -264,7 +264,15 @@ describe('refuses to start with', () => {
   });
 
   it('except for an address that this machine does not have, which may appear later', async () => {
-    const { code, stderr } = await run('server', ['--id', '1', '--peers', peers(), '--listen', '192.0.2.1:7001']);
+    const { code, stderr } = await run('server', [
+      '--id',
+      '1',
+      '--peers',
+      peers(),
+      '--listen',
+      '192.0.2.1:7001',
+      '--insecure',
+    ]);
     expect(stderr).toMatch(/^raft-server: --listen: cannot listen on 192\.0\.2\.1:7001: .*EADDRNOTAVAIL.*\n$/);
     expect(code).toBe(1);
   });

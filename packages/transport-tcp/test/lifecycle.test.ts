@@ -35,7 +35,9 @@ describe('start', () => {
   });
 
   test('fails with RAFT_TRANSPORT if the address is not local', async () => {
-    const error = await world.start({ nodeId: '1', address: '192.0.2.1:7001' }).catch((cause: unknown) => cause);
+    const error = await world
+      .start({ nodeId: '1', address: '192.0.2.1:7001', insecure: true })
+      .catch((cause: unknown) => cause);
     expect(error).toMatchObject({ code: 'RAFT_TRANSPORT', message: expect.stringContaining('192.0.2.1:7001') });
   });
 

@@ -166,7 +166,7 @@ describe.for(['tcp', 'grpc'])('a %s transport on a name that resolves to loopbac
       let warned;
       node.warned = new Promise((resolve) => (warned = resolve));
       const logger = (level, message, { event } = {}) => event === 'listen_loopback' && warned(node.warnings.push(message));
-      node.transport = create({ nodeId: '0', clusterId: 'c', listen, logger, clock });
+      node.transport = create({ nodeId: '0', clusterId: 'c', listen, logger, clock, insecure: true });
       await node.transport.start();
       node.transport.setPeers('g', new Map(Object.entries(members)));
       nodes.push(node);

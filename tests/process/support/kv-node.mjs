@@ -7,7 +7,7 @@ import { tcpTransport } from '@raft/transport-tcp';
 const { directory, ...options } = JSON.parse(process.argv[2]);
 const node = await startNode({
   ...options,
-  transport: tcpTransport,
+  transport: (given) => tcpTransport({ ...given, insecure: true }),
   storage: fileStorage({ directory }),
   stateMachine: new KvStateMachine(),
   service: kvService,
