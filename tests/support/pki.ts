@@ -1,4 +1,4 @@
-import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 
 // Creates certificates of any shape, including wrong ones. For ordinary ones, see certificates.ts.
@@ -66,6 +66,19 @@ export function certify(shape: Shape): Signed {
   const signature = sign(privateKey.asymmetricKeyType === 'ed25519' ? null : hash, body, privateKey);
   const cert = pemOf('CERTIFICATE', der(0x30, body, algorithm, der(0x03, hex('00'), signature)));
   return { name, pair, cert, key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string, expiresAt };
+}
+
+/** Creates the revocation list of `issuer`, which expires `days` from now. */
+export function revoke(issuer: Signed, revoked: readonly Signed[], days = 1): string {
+  const algorithm = der(0x30, hex(algorithms['ec sha256']!));
+  const issuedAt = time(Math.floor(Date.now() / 1000 - 7 * 86_400) * 1000);
+  const entry = ({ cert }: Signed): Buffer =>
+    der(0x30, der(0x02, hex(new X509Certificate(cert).serialNumber)), issuedAt);
+  const entries = revoked.length === 0 ? [] : [der(0x30, ...revoked.map(entry))];
+  const expiresAt = time(Math.floor(Date.now() / 1000 + days * 86_400) * 1000);
+  const body = der(0x30, algorithm, subject(issuer.name), issuedAt, expiresAt, ...entries);
+  const signature = sign('sha256', body, issuer.pair.privateKey);
+  return pemOf('X509 CRL', der(0x30, body, algorithm, der(0x03, hex('00'), signature)));
 }
 
 export const pemOf = (label: string, bytes: Buffer): string =>

@@ -27,7 +27,7 @@ export { describeMissingUnit, plausibleSeconds } from './flags/missing-unit.js';
 export { parseCommandLine } from './flags/parse.js';
 export { flagsOf } from './flags/program.js';
 export type { Program, Subcommand } from './flags/program.js';
-export { readTlsFiles, tlsFileFlags } from './flags/tls.js';
+export { readTlsFiles, tlsCrlFlag, tlsFileFlags, withTlsCrl } from './flags/tls.js';
 export { formatDuration, parseDuration, parseDurationRange, parseSize } from './flags/units.js';
 export { nearest } from './nearest.js';
 export { openTlsFiles } from './open-tls-files.js';

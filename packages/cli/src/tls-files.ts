@@ -66,7 +66,9 @@ export class TlsFiles implements MutualTls {
     this.optional = optional;
     this.#names = names;
     // Reloads must find the same files after `process.chdir`.
-    const pinned = tlsParts.flatMap((part) => (names[part] ? [[part, pin(names[part])] as const] : []));
+    const pinned = [...tlsParts, 'crl' as const].flatMap((part) =>
+      names[part] ? [[part, pin(names[part])] as const] : [],
+    );
     this.#pinnedNames = Object.fromEntries(pinned);
     this.#paths = pinned.map(([, { path }]) => path);
     this.#nodeId = nodeId;
@@ -88,6 +90,9 @@ export class TlsFiles implements MutualTls {
       },
       get key() {
         return pem().key;
+      },
+      get crl() {
+        return pem().crl;
       },
     };
   }
@@ -145,7 +150,7 @@ export class TlsFiles implements MutualTls {
     // `stat` follows symlinks, so retargeting a link, as Kubernetes does, counts as a change.
     const states = this.#paths.map(async (path) => versionOf(await stat(path).catch(() => undefined)));
     const version = (await Promise.all(states)).join();
-    // The three files are rarely replaced atomically, so wait until they are unchanged between two polls.
+    // The files are rarely replaced atomically, so wait until they are unchanged between two polls.
     if (version !== this.#seen) {
       this.#seen = version;
       this.#failure = undefined;

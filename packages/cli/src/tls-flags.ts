@@ -8,13 +8,14 @@ export interface NamedFile {
 
 export type TlsPart = 'ca' | 'cert' | 'key';
 export const tlsParts: readonly TlsPart[] = ['ca', 'cert', 'key'];
-export type TlsFileNames = Readonly<Record<TlsPart, NamedFile>>;
+export type TlsFileNames = Readonly<Record<TlsPart, NamedFile>> & { readonly crl?: NamedFile };
 
 /** The content of each file, for messages. */
-export const tlsContents: Readonly<Record<TlsPart, string>> = {
+export const tlsContents: Readonly<Record<keyof TlsFileNames, string>> = {
   ca: 'the CA certificate',
   cert: 'the certificate to present',
   key: 'the private key of that certificate',
+  crl: 'the revocation list of each CA',
 };
 
 export type TlsFlag = `tls-${TlsPart}`;

@@ -38,7 +38,7 @@ const leaf = (shape: Shape = {}): Signed =>
   certify({ name: '1', names: ['DNS:host'], issuer: root, purposes: ['serverAuth', 'clientAuth'], ...shape });
 
 /** The files of a node whose certificate is signed by the first of `issuers`. The last one is the CA file. */
-function filesOf(shape: Shape = {}, issuers = [root]): Record<keyof TlsFileNames, string> {
+function filesOf(shape: Shape = {}, issuers = [root]): Record<'ca' | 'cert' | 'key', string> {
   const { cert, key } = leaf({ issuer: issuers[0] ?? root, ...shape });
   const certs = issuers.map((issuer) => issuer.cert);
   return { ca: certs.pop() ?? '', cert: cert + certs.join(''), key };

@@ -5,7 +5,6 @@ export { defaultListen, findOwnAddress } from './discovery/own-address.js';
 export { customServers } from './discovery/records.js';
 export { isConstant, parseDiscover } from './discovery/source.js';
 export { tlsForDiscovery } from './discovery/tls.js';
-export { describeOpenPort, isLocalOnly } from './security/exposure.js';
 export { FramedTransport } from './framed-transport.js';
 export { callOverheadBytes, resolveLimits, targetEnvelopeBytes } from './limits.js';
 export type { Limits } from './limits.js';
@@ -40,6 +39,8 @@ export {
 export type { CertificateList, Chain, Link } from './security/certificate-chain.js';
 export { ExpiryWarning, firstToExpire } from './security/certificate-expiry.js';
 export { readUsages } from './security/certificate-usages.js';
+export { describeOpenPort, isLocalOnly } from './security/exposure.js';
+export { parseRevocationLists } from './security/revocation.js';
 export { validateCertificate } from './security/tls.js';
 export { minTlsVersion, TlsIdentity } from './security/tls-identity.js';
 export { Admission, remoteName } from './server/admission.js';

@@ -113,29 +113,37 @@ test.each([
   ['invalid ca: must be a string or Uint8Array, got null', { ca: null }],
   ['invalid cert: must be a string or Uint8Array, got an array', { cert: [valid.cert] }],
   ['invalid key: must be a string or Uint8Array, got an array', { key: [{ pem: valid.key }] }],
-  ['key is encrypted', { key: createPrivateKey(valid.key).export(encryption), passphrase: 'secret' }],
+  ['key is encrypted', { key: createPrivateKey(valid.key).export(encryption) }],
 ])('names the cause: %s', (message, change) => {
   expect(() => new TlsIdentity({ ...valid, ...change } as MutualTls, () => {}, 'client')).toThrow(message);
 });
 
-test('warns that it ignores a revocation list', () => {
-  const messages: string[] = [];
-  void new TlsIdentity({ crl: 'list' } as never, (_, message) => void messages.push(message), 'client');
-  expect(messages).toEqual(['ignoring tls.crl, which is not supported']);
+test.each([
+  ['tls.ciphers is not supported', { ciphers: 'HIGH' }],
+  ['tls.checkServerIdentity is not supported', { checkServerIdentity() {} }],
+  ['tls.maxVersion is not supported', { maxVersion: 'TLSv1.2' }],
+  ['tls.rejectUnauthorized is not supported', { rejectUnauthorized: false }],
+  ['tls.requestCert is not supported', { requestCert: true, clientAuth: 'token' }],
+  ['did you mean serverName?', { servername: 'host' }],
+  ['did you mean verifyNodeIds?', { verifyNodeIDs: true }],
+  ['invalid tls.verifyNodeIds', { verifyNodeIds: 'true' }],
+  ['invalid tls.minVersion', { minVersion: 'TLSv1.1' }],
+  ['invalid tls.minVersion', { minVersion: '1.3' }],
+])('refuses an option that would have no effect: %s', (message, tls) => {
+  expect(() => new TlsIdentity(tls as never, () => {}, 'client')).toThrow(message);
 });
 
-test.each(['TLSv1.1', '1.3'])(
-  'warns of minVersion %s, and requires TLS 1.2 even if the default is lower',
-  (minVersion) => {
-    const previous = nodeTls.DEFAULT_MIN_VERSION;
-    nodeTls.DEFAULT_MIN_VERSION = 'TLSv1';
-    onTestFinished(() => void (nodeTls.DEFAULT_MIN_VERSION = previous));
-    const messages: string[] = [];
-    const identity = new TlsIdentity({ minVersion }, (_, message) => void messages.push(message), 'client');
-    expect(identity.material.options.minVersion).toBe('TLSv1.2');
-    expect(messages).toEqual(['ignoring tls.minVersion, which must be "TLSv1.2" or "TLSv1.3"']);
-  },
-);
+test('accepts unset options, options that state what happens anyway, and the state of getters', () => {
+  const tls = { ...valid, ciphers: undefined, requestCert: true, rejectUnauthorized: true, directory: 'certs' };
+  expect(new TlsIdentity(tls, () => {}).requiresCertificate).toBe(true);
+});
+
+test('requires TLS 1.2 even if the default is lower', () => {
+  const previous = nodeTls.DEFAULT_MIN_VERSION;
+  nodeTls.DEFAULT_MIN_VERSION = 'TLSv1';
+  onTestFinished(() => void (nodeTls.DEFAULT_MIN_VERSION = previous));
+  expect(new TlsIdentity({}, () => {}, 'client').material.options.minVersion).toBe('TLSv1.2');
+});
 
 test('keeps minVersion when the certificates are rotated', () => {
   const tls = { ...valid, minVersion: 'TLSv1.3' };

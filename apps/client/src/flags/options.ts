@@ -1,4 +1,15 @@
-import { choice, custom, duration, readTlsFiles, text, tlsFileFlags, toggle, UsageError } from '@raft/cli/internal';
+import {
+  choice,
+  custom,
+  duration,
+  readTlsFiles,
+  text,
+  tlsCrlFlag,
+  tlsFileFlags,
+  toggle,
+  UsageError,
+  withTlsCrl,
+} from '@raft/cli/internal';
 import type { CommandLine, Flag, NamedFile, Program, TlsFileNames } from '@raft/cli/internal';
 import type { Cluster } from '../connection/transports.js';
 import type { Encoding } from '../encoding.js';
@@ -49,7 +60,7 @@ const tokenFile = text('token-file', 'File with the access token', { defaultDesc
 
 export const groups: Program['groups'] = {
   Connection: connection,
-  Security: { tls, ...tlsFileFlags, tokenFile },
+  Security: { tls, ...tlsFileFlags, tlsCrlFlag, tokenFile },
   Format: format,
 };
 
@@ -58,7 +69,7 @@ export function readCommon(line: CommandLine): GivenOptions {
   return {
     ...line.read({ ...connection, ...format }),
     isTimeoutGiven: line.raw(connection.timeoutMs) !== undefined,
-    certificates: line.get(tls) ? (readTlsFiles(line, []) ?? {}) : readTlsFiles(line, ['ca']),
+    certificates: withTlsCrl(line, line.get(tls) ? (readTlsFiles(line, []) ?? {}) : readTlsFiles(line, ['ca'])),
     tokenFile: line.file(tokenFile),
   };
 }

@@ -12,6 +12,7 @@ export const secretFiles: ReadonlySet<string> = new Set([
   'tls-ca',
   'tls-cert',
   'tls-key',
+  'tls-crl',
   'auth-tokens',
   'cluster-token-file',
 ]);

@@ -1,6 +1,15 @@
 import { readdir } from 'node:fs/promises';
 import type { Logger } from '@raft/core';
-import { choice, openTlsFiles, parseAddress, readTlsFiles, tlsFileFlags, toggle } from '@raft/cli/internal';
+import {
+  choice,
+  openTlsFiles,
+  parseAddress,
+  readTlsFiles,
+  tlsCrlFlag,
+  tlsFileFlags,
+  toggle,
+  withTlsCrl,
+} from '@raft/cli/internal';
 import type { CommandLine, FlagTable, TlsFileNames, TlsFiles } from '@raft/cli/internal';
 import { isSafeWithoutTls } from '../auth/exposure.js';
 import type { Ports } from '../auth/exposure.js';
@@ -16,7 +25,7 @@ const tlsClientAuth = choice(
   { default: 'certificate' },
 );
 
-export const tlsFlags: FlagTable = { ...tlsFileFlags, tlsClientAuth, tlsOptional };
+export const tlsFlags: FlagTable = { ...tlsFileFlags, tlsCrlFlag, tlsClientAuth, tlsOptional };
 
 export interface TlsOptions {
   readonly files: Partial<TlsFileNames>;
@@ -28,7 +37,7 @@ export interface TlsOptions {
 export function readTls(line: CommandLine): TlsOptions | undefined {
   const clientAuth = line.get(tlsClientAuth);
   const optional = line.get(tlsOptional);
-  const files = clientAuth === 'token' ? readForTokens(line) : readForCertificates(line);
+  const files = withTlsCrl(line, clientAuth === 'token' ? readForTokens(line) : readForCertificates(line));
   if (files !== undefined) return { files, clientAuth, optional };
   if (!optional) return undefined;
   throw new UsageError(`${line.source(tlsOptional)} requires certificates; add --tls-ca, --tls-cert and --tls-key`);

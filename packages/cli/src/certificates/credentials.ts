@@ -17,13 +17,13 @@ import type { TlsFileNames } from '../tls-flags.js';
 import { UsageError } from '../usage-error.js';
 import { describeChain, describeUsages } from './chain.js';
 import type { TlsUsage } from './chain.js';
-import { readCertificates, readKey } from './pem.js';
+import { readCertificates, readKey, readRevocationLists } from './pem.js';
 import type { CertificateFile, KeyFile } from './pem.js';
 import { handshakeWithSelf } from './self-handshake.js';
 
 /** The validated contents of the TLS files. */
 export interface Credentials {
-  readonly pem: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer };
+  readonly pem: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer; readonly crl?: string[] };
   readonly ca: CertificateFile | undefined;
   readonly chain: Chain | undefined;
   /** Of the certificates that these credentials rely on, the one that expires first. */
@@ -53,6 +53,7 @@ export function loadCredentials(
   const pem = {
     ...(ca && { ca: Buffer.from(ca.pem) }),
     ...(cert && key && { cert: Buffer.from(cert.pem), key: Buffer.from(key.pem) }),
+    ...(names.crl && { crl: readRevocationLists(names.crl) }),
   };
   try {
     createSecureContext(pem);
@@ -106,6 +107,9 @@ const failures: Readonly<Record<string, string>> = {
   ERR_SSL_CA_KEY_TOO_SMALL: weakKey,
   ERR_SSL_CA_MD_TOO_WEAK: weakHash,
   ERR_SSL_NO_SUITABLE_SIGNATURE_ALGORITHM: 'TLS 1.3 does not support its key type; use ECDSA P-256, Ed25519 or RSA',
+  CERT_REVOKED: '--tls-crl revokes it or one of its CAs; issue a new certificate',
+  CRL_HAS_EXPIRED: 'the revocation list of its CA has expired; replace the file of --tls-crl',
+  UNABLE_TO_GET_CRL: 'add the revocation list of each CA in its chain to --tls-crl',
   PATH_LENGTH_EXCEEDED: 'its chain has more intermediate CAs than a pathlen constraint allows',
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownIssuer,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: unknownIssuer,

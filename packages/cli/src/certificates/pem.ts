@@ -1,10 +1,11 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import { parseRevocationLists } from '@raft/net/internal';
 import type { CertificateList } from '@raft/net/internal';
 import { readTextFile } from '../text-file.js';
 import { tlsContents } from '../tls-flags.js';
-import type { NamedFile, TlsPart } from '../tls-flags.js';
+import type { NamedFile, TlsFileNames } from '../tls-flags.js';
 import { UsageError } from '../usage-error.js';
 
 /** The certificates in a file, and their canonical PEM text. */
@@ -17,6 +18,8 @@ export interface KeyFile {
   readonly pem: string;
   readonly key: KeyObject;
 }
+
+type Part = keyof TlsFileNames;
 
 interface Block {
   readonly label: string;
@@ -56,18 +59,35 @@ export function readKey(file: NamedFile): KeyFile {
   }
 }
 
-function readBlocks(file: NamedFile, part: TlsPart, wanted: RegExp): { source: string; blocks: [Block, ...Block[]] } {
+/** Throws a {@link UsageError} if the lists in the file cannot work. */
+export function readRevocationLists(file: NamedFile): string[] {
+  const { source, blocks } = readBlocks(file, 'crl', /^X509 CRL$/);
+  try {
+    return parseRevocationLists(blocks.map(format).join(''));
+  } catch (error) {
+    throw new UsageError(`${source} ${(error as Error).message}`);
+  }
+}
+
+const nouns: Readonly<Record<Part, string>> = {
+  ca: 'certificate',
+  cert: 'certificate',
+  key: 'key',
+  crl: 'revocation list',
+};
+
+function readBlocks(file: NamedFile, part: Part, wanted: RegExp): { source: string; blocks: [Block, ...Block[]] } {
   const source = `${file.name} ${file.path}`;
   const text = readText(file, part, source);
   const all = splitBlocks(text);
   const [first, ...more] = all.filter(({ label }) => wanted.test(label));
   if (first !== undefined) return { source, blocks: [first, ...more] };
   const found = describeContents(text, all);
-  const missing = `does not contain a PEM ${part === 'key' ? 'key' : 'certificate'}`;
+  const missing = `does not contain a PEM ${nouns[part]}`;
   throw new UsageError(`${source} ${missing}${found ? ` (${found})` : ''}; specify a file with ${tlsContents[part]}`);
 }
 
-function readText({ name, path }: NamedFile, part: TlsPart, source: string): string {
+function readText({ name, path }: NamedFile, part: Part, source: string): string {
   try {
     return readTextFile(path, source).text;
   } catch (error) {
@@ -124,7 +144,7 @@ function describeContents(text: string, blocks: readonly Block[]): string | unde
 }
 
 /** Recognizes DER and PKCS#12 by their first bytes. A pipe cannot be read again. */
-function describeBinary(path: string, part: TlsPart): string | undefined {
+function describeBinary(path: string, part: Part): string | undefined {
   if (!statSync(path).isFile()) return undefined;
   const head = Buffer.alloc(8);
   const fd = openSync(path, 'r');
@@ -135,10 +155,11 @@ function describeBinary(path: string, part: TlsPart): string | undefined {
   }
   const hex = head.toString('hex');
   // Both are an ASN.1 sequence. In PKCS#12, its first element is the version number 3.
-  if (/^30(?:80|82.{4}|83.{6})020103/.test(hex)) {
+  if (part !== 'crl' && /^30(?:80|82.{4}|83.{6})020103/.test(hex)) {
     const only = { ca: '-cacerts -nokeys', cert: '-nokeys', key: '-nocerts -nodes' }[part];
     return `is a PKCS#12 archive, not PEM; convert it with "openssl pkcs12 -in FILE ${only} -out NEW_FILE"`;
   }
   if (!/^30(?:8[12]|..02)/.test(hex)) return undefined;
-  return `is DER, not PEM; convert it with "openssl ${part === 'key' ? 'pkey' : 'x509'} -inform DER -in FILE -out NEW_FILE"`;
+  const command = { ca: 'x509', cert: 'x509', key: 'pkey', crl: 'crl' }[part];
+  return `is DER, not PEM; convert it with "openssl ${command} -inform DER -in FILE -out NEW_FILE"`;
 }

@@ -1,5 +1,6 @@
 import { readTlsParts, tlsParts } from '../tls-flags.js';
 import type { TlsFileNames, TlsFlag, TlsPart } from '../tls-flags.js';
+import { UsageError } from '../usage-error.js';
 import type { CommandLine } from './command-line.js';
 import { text } from './flag.js';
 import type { Flag } from './flag.js';
@@ -18,4 +19,17 @@ export function readTlsFiles(
   required: readonly TlsPart[] = tlsParts,
 ): Partial<TlsFileNames> | undefined {
   return readTlsParts((name) => line.file(tlsFileFlags[name]), required);
+}
+
+export const tlsCrlFlag: Flag<string | undefined> = text('tls-crl', 'PEM file with the revocation list of each CA');
+
+/** Adds the file of `--tls-crl` to the others. Throws a `UsageError` if it is set without TLS. */
+export function withTlsCrl(
+  line: CommandLine,
+  files: Partial<TlsFileNames> | undefined,
+): Partial<TlsFileNames> | undefined {
+  const crl = line.file(tlsCrlFlag);
+  if (crl === undefined) return files;
+  if (files === undefined) throw new UsageError(`${crl.name} requires TLS; add --tls-ca, --tls-cert and --tls-key`);
+  return { ...files, crl };
 }

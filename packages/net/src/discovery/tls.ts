@@ -25,6 +25,9 @@ export function tlsForDiscovery<Tls extends TlsConfig>(tls: Tls, source: Discove
     get key() {
       return tls.key;
     },
+    get crl() {
+      return tls.crl;
+    },
   };
   return named;
 }

@@ -1,10 +1,12 @@
 import { isInstance } from '@raft/core/internal';
 import type { LinkEnd } from '../peer/peer.js';
+import { revocationFailures } from '../security/tls.js';
 
 const untrusted = 'its certificate is not signed by a trusted CA';
 
 /** Replaces the messages of OpenSSL, which say little about the cause and can differ on each attempt. */
 const tlsFailures: Readonly<Record<string, string>> = {
+  ...revocationFailures,
   ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: 'it requires a client certificate, but none was sent',
   ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION: 'it supports none of the TLS versions that this side allows',
   ERR_SSL_WRONG_VERSION_NUMBER: 'it is not using TLS',

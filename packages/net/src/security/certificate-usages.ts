@@ -1,5 +1,7 @@
 // Runtimes disagree on how they report a certificate's usages. `X509Certificate.keyUsage` is the extended key usage in
 // Node.js but the key usage in Deno, and Deno's `getPeerCertificate` has neither. So they are read from the DER bytes.
+import { childrenOf, signedFields } from './der.js';
+import type { Element } from './der.js';
 
 export interface CertificateUsages {
   /** Extended key usage OIDs. If absent, the certificate is valid for any purpose. */
@@ -10,18 +12,12 @@ export interface CertificateUsages {
   readonly signsCertificates: boolean;
 }
 
-interface Element {
-  readonly tag: number;
-  readonly content: Uint8Array;
-}
-
 /** The tag of the `extensions` field (RFC 5280, section 4.1). */
 const extensionsTag = 0xa3;
 
 /** `der` is a certificate that the runtime has already parsed. */
 export function readUsages(der: Uint8Array): CertificateUsages {
-  const [body] = childrenOf(split(der)[0]);
-  const [list] = childrenOf(childrenOf(body).find(({ tag }) => tag === extensionsTag));
+  const [list] = childrenOf(signedFields(der).find(({ tag }) => tag === extensionsTag));
   const extensions = childrenOf(list).map(childrenOf);
   // An extension is an OID, an optional `critical` flag, and an octet string that wraps the value.
   const valueOf = (oid: string): Element | undefined =>
@@ -35,19 +31,6 @@ export function readUsages(der: Uint8Array): CertificateUsages {
     signsData: (bits & 0x80) !== 0,
     signsCertificates: (bits & 0x04) !== 0,
   };
-}
-
-const childrenOf = (element: Element | undefined): Element[] => (element === undefined ? [] : split(element.content));
-
-function split(bytes: Uint8Array): Element[] {
-  const elements: Element[] = [];
-  for (let at = 0; at < bytes.length;) {
-    const [tag = 0, size = 0] = bytes.subarray(at, at + 2);
-    const start = at + 2 + (size < 0x80 ? 0 : size - 0x80);
-    at = start + (size < 0x80 ? size : bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0));
-    elements.push({ tag, content: bytes.subarray(start, at) });
-  }
-  return elements;
 }
 
 function oidOf({ content }: Element): string {

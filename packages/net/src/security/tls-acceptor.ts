@@ -3,6 +3,7 @@ import { createServer } from 'node:tls';
 import type { SecureVersion, TLSSocket } from 'node:tls';
 import { realTime } from '@raft/core/internal';
 import type { ThrottledLog } from '../log/throttled-log.js';
+import { revocationFailures } from './tls.js';
 import type { TlsIdentity } from './tls-identity.js';
 
 export interface TlsAcceptorOptions {
@@ -90,6 +91,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
 }
 
 const rejections: Readonly<Record<string, string>> = {
+  ...revocationFailures,
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet',
   // Node.js reports this code when the client presents no certificate.

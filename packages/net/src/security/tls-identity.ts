@@ -6,6 +6,8 @@ import { InvalidArgumentError } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { guardLogger, wrongType } from '@raft/core/internal';
 import { readUsages } from './certificate-usages.js';
+import { parseRevocationLists } from './revocation.js';
+import { checkTlsOptions } from './tls-options.js';
 import { otherServerNames, validateCertificate, validatePurpose } from './tls.js';
 import type { CertificateNames, NamedTls, TlsConfig } from './tls.js';
 
@@ -15,10 +17,8 @@ export interface TlsMaterial {
   readonly context: SecureContext;
 }
 
-type Pem = Pick<TlsConfig, 'ca' | 'cert' | 'key'>;
+type Pem = Pick<TlsConfig, 'ca' | 'cert' | 'key' | 'crl'>;
 const parts = ['ca', 'cert', 'key'] as const;
-/** Options of Node.js that restrict who can connect, so ignoring them silently would be unsafe. */
-const unsupported = ['crl', 'ciphers', 'checkServerIdentity'];
 type ServerCheck = typeof checkServerIdentity;
 
 /**
@@ -43,27 +43,19 @@ export class TlsIdentity {
 
   /** Throws {@link InvalidArgumentError} for missing or malformed certificates and keys. A `client` never listens. */
   constructor(tls: TlsConfig, logger: Logger, side: 'server' | 'client' = 'server') {
-    const { clientAuth = 'certificate' } = tls;
-    if (clientAuth !== 'certificate' && clientAuth !== 'token') {
-      throw new InvalidArgumentError('invalid tls.clientAuth: must be "certificate" or "token"');
-    }
-    this.requiresCertificate = clientAuth === 'certificate';
+    checkTlsOptions(tls);
+    this.requiresCertificate = tls.clientAuth !== 'token';
     this.#required = side === 'client' ? [] : this.requiresCertificate ? parts : ['cert', 'key'];
     this.#tls = tls;
     this.#logger = guardLogger(logger);
-    for (const name of unsupported.filter((one) => Reflect.get(tls, one) !== undefined))
-      this.#logger('warn', `ignoring tls.${name}, which is not supported`, { event: 'option_ignored', name });
-    const { minVersion = 'TLSv1.2' } = tls;
-    if (minVersion !== 'TLSv1.2' && minVersion !== 'TLSv1.3') {
-      const message = 'ignoring tls.minVersion, which must be "TLSv1.2" or "TLSv1.3"';
-      this.#logger('warn', message, { event: 'option_ignored', name: 'minVersion' });
-    }
-    this.#minVersion = minTlsVersion(minVersion);
+    this.#minVersion = minTlsVersion(tls.minVersion);
     this.#pem = read(tls);
     try {
       this.#material = prepare(this.#pem, this.#required, this.#minVersion);
     } catch (error) {
-      throw new InvalidArgumentError(`invalid tls option: ${messageOf(error)}; ca, cert and key must be PEM-encoded`);
+      throw new InvalidArgumentError(
+        `invalid tls option: ${messageOf(error)}; ca, cert, key and crl must be PEM-encoded`,
+      );
     }
   }
 
@@ -133,18 +125,20 @@ export class TlsIdentity {
   }
 }
 
-/** Copies a `ca` array, so that a change to its entries counts as a rotation. */
-const read = ({ ca, cert, key }: TlsConfig): Pem => ({ ca: Array.isArray(ca) ? [...ca] : ca, cert, key });
+/** Copies arrays, so that a change to their entries counts as a rotation. */
+const read = ({ ca, cert, key, crl }: TlsConfig): Pem => ({ ca: copy(ca), cert, key, crl: copy(crl) });
+const copy = (pem: Pem['ca']): Pem['ca'] => (Array.isArray(pem) ? [...pem] : pem);
 
 /** Checks `required` on every rotation too: a server that lost its `ca` would accept certificates from public CAs. */
 function prepare(pem: Pem, required: readonly (keyof Pem)[], minVersion: SecureVersion): TlsMaterial {
-  const { ca, cert, key } = pem;
+  const { ca, cert, key, crl } = pem;
   const isPaired = (cert === undefined) === (key === undefined);
   const missing = (isPaired ? required : (['cert', 'key'] as const)).find((part) => pem[part] === undefined);
   if (missing !== undefined) throw new Error(`${missing} is missing`);
   const options: SecureContextOptions = {
     ...(ca !== undefined && { ca: caBytes(ca) }),
     ...(cert !== undefined && key !== undefined && { cert: toBuffer('cert', cert), key: keyBytes(key) }),
+    ...(crl !== undefined && { crl: revocationLists(crl) }),
     minVersion,
   };
   return { options, context: createSecureContext(options) };
@@ -155,6 +149,17 @@ function caBytes(ca: unknown): Buffer | Buffer[] {
   // Reject this here, so that no runtime can treat it as an omitted `ca` and trust the public CAs.
   if (ca.length === 0) throw new Error('ca is an empty array');
   return ca.map((entry, index) => toBuffer(`ca[${index}]`, entry));
+}
+
+function revocationLists(crl: unknown): string[] {
+  const texts = [crl].flat().map((entry) => toBuffer('crl', entry).toString());
+  try {
+    // An entry without a list, such as a file name or DER, must not be skipped.
+    if (!texts.every((text) => text.includes('X509 CRL'))) throw new Error('does not contain a PEM revocation list');
+    return parseRevocationLists(texts.join('\n'));
+  } catch (cause) {
+    throw new Error(`crl ${messageOf(cause)}`, { cause });
+  }
 }
 
 function keyBytes(key: unknown): Buffer {

@@ -1,6 +1,6 @@
 /**
- * TLS settings. `ca`, `cert` and `key` are PEM-encoded. They are read for each new connection, so an object with getters
- * can rotate them at run time. Open connections are not affected.
+ * TLS settings. `ca`, `cert`, `key` and `crl` are PEM-encoded. They are read for each new connection, so an object with
+ * getters can rotate them at run time. Open connections are not affected. Other options of `node:tls` are an error.
  */
 export interface TlsConfig {
   /**
@@ -13,6 +13,11 @@ export interface TlsConfig {
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
   /**
+   * Certificate revocation lists. The other side is refused if a certificate in its chain is revoked, or if a CA in that
+   * chain has no list here that is still valid. Requires Node.js. Default: revocation is not checked.
+   */
+  readonly crl?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
+  /**
    * How a transport authenticates inbound connections. With `certificate`, the default, each needs a certificate signed
    * by `ca`. With `token`, no certificate is requested: peers prove the cluster token and clients send a token, so the
    * transport requires `clusterToken` and `isValidToken`. Connectors ignore it.
@@ -20,7 +25,7 @@ export interface TlsConfig {
   readonly clientAuth?: 'certificate' | 'token' | undefined;
   /**
    * The oldest protocol version to accept: `TLSv1.2`, the default, or `TLSv1.3`. With `node --tls-min-v1.3`, it is always
-   * `TLSv1.3`. Other values are ignored with a warning.
+   * `TLSv1.3`.
    */
   readonly minVersion?: string | undefined;
   /** The name expected in server certificates. Default: the host in the server's address. */
@@ -81,3 +86,12 @@ export function validateCertificate(certificate: CertificateNames | undefined, n
   const found = names.length === 0 ? 'none' : [...new Set(names)].map((name) => JSON.stringify(name)).join(', ');
   return `its certificate is not valid for node ${JSON.stringify(nodeId)} (names: ${found})`;
 }
+
+/** Why the other side's certificate was refused, by the code of the verification error. */
+export const revocationFailures: Readonly<Record<string, string>> = {
+  CERT_REVOKED: 'its certificate has been revoked',
+  CRL_HAS_EXPIRED: "this side's revocation list has expired",
+  CRL_NOT_YET_VALID: "this side's revocation list is not valid yet",
+  CRL_SIGNATURE_FAILURE: "this side's revocation list is not signed by the CA of its certificate",
+  UNABLE_TO_GET_CRL: 'its certificate is from a CA that this side does not trust, or has no revocation list for',
+};
