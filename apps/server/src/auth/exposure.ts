@@ -50,7 +50,7 @@ export function describeOpenPorts(ports: Ports): string[] {
   }
   if (isOnNetwork(http) && !authTokens) {
     warnings.push(
-      `ANYONE who can reach --http ${http} can read the cluster status. Add --auth-tokens, or use a loopback address`,
+      `ANYONE who can reach --http ${http} can read the members' state and metrics. Add --auth-tokens, or use a loopback address`,
     );
   }
   return warnings;
