@@ -1,7 +1,7 @@
 import { warnOfMisspeltOptions } from './util/check-options.js';
 import type { FunctionsStateMachine } from './definitions/types.js';
 import { InvalidArgumentError } from './errors.js';
-import type { StateMachine } from './state-machine.js';
+import type { StateMachine, WithoutPromises } from './state-machine.js';
 import type { NodeFor } from './node/api.js';
 import type { FunctionsNode } from './functions-node.js';
 import { createUnhidden } from './node/machine/hidden-definitions.js';
@@ -64,6 +64,7 @@ export function createNode<
   options: Omit<RaftNodeOptions<Command, Result, Query, Answer>, 'stateMachine'> & {
     /** A state machine, or a definition such as the result of {@link defineTables}, from which the node creates one. */
     readonly stateMachine: Machine &
+      NoInfer<WithoutPromises<Result>> &
       (
         | StateMachine<Command, Result, Query, Answer>
         | IfDefinition<Machine, StateMachine<Command, Result, Query, Answer>>

@@ -11,7 +11,7 @@ import type { FunctionsNode } from './functions-node.js';
 import { createNode } from './create-node.js';
 import type { ThisDuringInference } from './create-node.js';
 import type { RaftNodeOptions } from './node/options/options.js';
-import type { StateMachine } from './state-machine.js';
+import type { StateMachine, WithoutPromises } from './state-machine.js';
 import type { CallHandler, Transport } from './transport.js';
 import type { Address, NodeId } from './types.js';
 import type { FunctionCall, FunctionResult, FunctionsStateMachine } from './definitions/types.js';
@@ -102,7 +102,9 @@ export function startNode<Commands, Queries>(
   },
 ): Promise<FunctionsNode<Commands, Queries>>;
 export function startNode<Command, Result, Query, Answer, Machine = StateMachine<Command, Result, Query, Answer>>(
-  options: StartNodeOptions<Command, Result, Query, Answer> & { readonly stateMachine: Machine },
+  options: StartNodeOptions<Command, Result, Query, Answer> & {
+    readonly stateMachine: Machine & NoInfer<WithoutPromises<Result>>;
+  },
 ): Promise<NodeFor<Command, Result, Query, Answer, Machine>>;
 export async function startNode<Command, Result, Query, Answer>(
   given: object,

@@ -31,6 +31,16 @@ test('this in an inline state machine has its methods and its own fields', () =>
   }).toBeFunction();
 });
 
+test('a promise among the results of apply is a compile error', () => {
+  expectTypeOf(async () => {
+    const { app } = await joinCluster({
+      stateMachine: { ...other, resultCodec: undefined, apply: () => [Promise.resolve(1)] },
+    });
+    // @ts-expect-error -- Property 'propose' does not exist on type 'apply must not return promises as results'.
+    await app.propose(new Uint8Array());
+  }).toBeFunction();
+});
+
 test('the type of stateMachine may be a union', () => {
   const counter = defineStateMachine({ initial: { n: 0 }, commands: { add: (state) => ++state.n }, queries: {} });
   expectTypeOf(async (orUrl: typeof counter | URL, orOther: typeof counter | typeof other) => {

@@ -103,14 +103,20 @@ export class Incidents {
     if (diskFull !== undefined) this.#reportDiskSpace(diskFull);
   }
 
-  reportApply(isStalled: boolean, appliedIndex: LogIndex): void {
+  reportApply(isStalled: boolean, appliedIndex: LogIndex, awaitsSnapshot: boolean): void {
     if (isStalled === this.#isApplyStalled) return;
     this.#isApplyStalled = isStalled;
     if (!isStalled)
       return this.#logger('info', 'the state machine is applying entries again', { event: 'apply_resumed' });
+    const [work, remedy] = awaitsSnapshot
+      ? [
+          'its snapshot or digest has kept commands waiting for',
+          '; set hasIsolatedSnapshots if it uses a point-in-time view',
+        ]
+      : ['applying a batch or restoring a snapshot is taking', ''];
     this.#logger(
       'warn',
-      `the state machine is stalled after index ${appliedIndex}: applying a batch, or reading or restoring a snapshot, is taking longer than an election timeout, so this node leads only if no other voter can; for a slow snapshot, see StateMachine.hasIsolatedSnapshots`,
+      `the state machine is stalled after index ${appliedIndex}: ${work} longer than an election timeout, so this node leads only if no other voter can${remedy}; if a method awaits its own node, call this.query instead`,
       { event: 'apply_stalled' },
     );
   }

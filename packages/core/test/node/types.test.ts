@@ -189,3 +189,41 @@ describe('this in an inline state machine', () => {
     }).toBeFunction();
   });
 });
+
+// These functions are never called.
+describe('a promise among the results of apply', () => {
+  const { query, snapshot, restore } = new Lengths();
+  const parts = { query, snapshot, restore };
+  type Entries = readonly Applied<Uint8Array>[];
+
+  test('is a compile error', () => {
+    const all = { ...parts, apply: (entries: Entries) => entries.map(async ({ index }) => index) };
+    const some = {
+      ...parts,
+      apply: async (entries: Entries) => entries.map(({ index }) => index || Promise.resolve()),
+    };
+    expectTypeOf(() => {
+      // @ts-expect-error Property 'apply must not return promises as results' is missing
+      createNode({ ...base(), stateMachine: all });
+      // @ts-expect-error the same
+      void startNode({ ...base(), stateMachine: all });
+      // @ts-expect-error the same
+      void startNode({ ...base(), stateMachine: some });
+      // @ts-expect-error the same
+      void startNode({ ...base(), stateMachine: { ...parts, apply: (entries) => entries.map(async () => 1) } });
+    }).toBeFunction();
+  });
+
+  test('is not assumed for an asynchronous apply, or for a result type that is generic, unknown or any', () => {
+    expectTypeOf(<C, R, Q, A>(generic: StateMachine<C, R, Q, A>, unknown: StateMachine, json: string) => {
+      createNode({ ...base(), stateMachine: generic });
+      void startNode({ ...base(), stateMachine: generic });
+      void startNode({ ...base(), stateMachine: unknown });
+      void startNode({ ...base(), stateMachine: { ...parts, apply: () => [JSON.parse(json)] } });
+      void startNode({
+        ...base(),
+        stateMachine: { ...parts, apply: async (entries: Entries) => entries.map(() => 1) },
+      });
+    }).toBeFunction();
+  });
+});

@@ -19,11 +19,18 @@ export type App<Machine> = Machine extends () => infer Instance
           apply(entries: readonly { command: infer Command; index: number; term: number }[]): infer Results;
           query(query: infer Query): infer Answer;
         }
-      ? Pick<
-          Client<Command, Awaited<Results> extends readonly (infer Result)[] ? Result : never, Query, Awaited<Answer>>,
-          'propose' | 'read' | 'subscribe'
-        >
+      ? HandwrittenApp<Command, Awaited<Results> extends readonly (infer Result)[] ? Result : never, Query, Answer>
       : never;
+
+/**
+ * A promise among the results would stop the node, so such an `app` has no methods, and its type explains the error.
+ * @inline
+ */
+type HandwrittenApp<Command, Result, Query, Answer> = [
+  unknown extends Result ? never : Extract<Result, PromiseLike<unknown>>,
+] extends [never]
+  ? Pick<Client<Command, Result, Query, Awaited<Answer>>, 'propose' | 'read' | 'subscribe'>
+  : 'apply must not return promises as results; make it async, and await each command in a for loop';
 
 /** The command type of `Machine`. */
 export type CommandOf<Machine> = Machine extends () => infer Instance

@@ -66,9 +66,8 @@ export class ReusableMachine {
       apply: (entries) => this.#track(() => machine.apply(entries)),
       restore: (chunks, index) => this.#track(() => machine.restore(chunks, index)),
       upgraded: (version) => {
-        this.#isUsed = true;
         this.#isUpgraded = machine.upgraded !== undefined;
-        return machine.upgraded?.(version);
+        return this.#track(() => machine.upgraded?.(version));
       },
     };
     withTraits(overrides, { ...traitsOf(machine), identity: this.#token });

@@ -90,7 +90,9 @@ export class LogState extends LogBounds {
  */
 export function restoredHardState({ hardState, lastIndex }: LogState, superblock: HardState | undefined): HardState {
   if (superblock === undefined) return hardState;
-  return laterHardState(hardState, { ...superblock, commitIndex: Math.min(superblock.commitIndex, lastIndex) });
+  // A node resets its commit index to 0 while it restores an on-disk state, and must find that after a crash.
+  const commitIndex = hardState.commitIndex === 0 ? 0 : Math.min(superblock.commitIndex, lastIndex);
+  return laterHardState(hardState, { ...superblock, commitIndex });
 }
 
 /** Terms and commit indexes never decrease, and a vote is never changed within its term. */

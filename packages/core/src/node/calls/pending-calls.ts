@@ -31,6 +31,8 @@ export class PendingCalls {
   readonly clock: Clock;
   readonly #byDeadline = new PriorityQueue<Pending>(({ deadline }) => deadline);
   readonly #delayMs: () => number;
+  /** Returns what to append to the message of a call that has timed out after `timeoutMs`. */
+  explainTimeout: (timeoutMs: number) => string = () => '';
   #size = 0;
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;

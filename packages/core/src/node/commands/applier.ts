@@ -49,8 +49,8 @@ export interface ApplierHost<Result> {
   readonly hasCheapCalls?: boolean | undefined;
   /** See `MachineTraits.isBuiltIn`. */
   readonly isBuiltIn?: boolean | undefined;
-  /** See `MachineTraits.pause`. */
-  readonly pause?: (() => Pause | undefined) | undefined;
+  /** See `Readers.pause` and `MachineTraits.pause`. */
+  readonly pause?: ((isMicrotask: boolean) => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
   hasQueuedReads?(): boolean;
   /** {@link Applier.blocksQueries} may have become false without a call of `applied`. */
@@ -79,6 +79,8 @@ export class Applier<Command, Result> {
   #afterBatch: (() => void)[] = [];
   /** Whether the next batch is waiting for the pending queries. */
   #isNext = false;
+  /** Whether the next batch has already waited for the results of queries to be delivered. */
+  #hasYielded = false;
   /** The most recent batch that the state machine applied asynchronously. */
   #batch: Promise<unknown> | undefined;
   /** Until this time, queued reads go before the next batch. */
@@ -177,7 +179,7 @@ export class Applier<Command, Result> {
   }
 
   /** Applies the next batch. Stays synchronous unless the storage or the state machine returns a promise. */
-  #step(): void {
+  #step(isMicrotask: boolean = false): void {
     if (this.#isStopped || this.#isPaused) return;
     if (this.#host.hasQueuedReads?.() === true && this.#host.clock.now() < this.#readsUntil) {
       return this.#waitFor(Promise.resolve()); // check again after the next slice of reads
@@ -186,14 +188,14 @@ export class Applier<Command, Result> {
       const from = this.appliedIndex + 1;
       const to = Math.min(this.#target, this.appliedIndex + MAX_FETCHED_ENTRIES);
       const entries = this.#fetched[0]?.index === from ? this.#fetched : this.#host.entries(from, to, MAX_BATCH_BYTES);
-      if (!(entries instanceof Promise)) return this.#apply(entries);
+      if (!(entries instanceof Promise)) return this.#apply(entries, isMicrotask);
       // A snapshot may replace the entries while they are read.
       const isWanted = (): boolean => !this.#isPaused && from === this.appliedIndex + 1;
       const loading = entries.catch((error: unknown) => {
         if (isWanted()) throw error;
         return [];
       });
-      this.#await(loading, (loaded) => void (isWanted() && this.#apply(loaded)));
+      this.#await(loading, (loaded) => void (isWanted() && this.#apply(loaded, true)));
     } catch (error) {
       this.#fail(error);
     }
@@ -217,13 +219,13 @@ export class Applier<Command, Result> {
   }
 
   /** Passes a batch to the state machine in parts, and ends it early once it reaches the limit. */
-  #apply(fetched: readonly Entry[]): void {
+  #apply(fetched: readonly Entry[], isMicrotask: boolean): void {
     const batch = fetched.length > MAX_BATCH_ENTRIES ? fetched.slice(0, MAX_BATCH_ENTRIES) : fetched;
-    const pause = this.#host.pause?.();
+    const pause = this.#host.pause?.(isMicrotask);
     if (pause !== undefined && batch[0] !== undefined && isHeld(pause, batch[0])) {
       // Otherwise, new queries could start during every read from the storage.
       this.#fetched = fetched;
-      return this.#waitFor(pause.ended, pause.waitsFor);
+      return this.#waitFor(pause.begin?.() ?? pause.ended, pause.waitsFor);
     }
     const entries = this.#endAtMarker(this.#endAtConfiguration(endBeforeHeld(batch, pause)));
     this.#check(entries);
@@ -248,6 +250,7 @@ export class Applier<Command, Result> {
     };
     limit.begin();
     this.#isApplying = true;
+    this.#hasYielded = false;
     do {
       const commands: Applied<Command>[] = [];
       while (count < entries.length && commands.length < (isBuilding ? 1 : limit.commands)) {
@@ -288,18 +291,22 @@ export class Applier<Command, Result> {
   /** Only an application's snapshot counts as a stall. The other work always ends. */
   #waitFor(ended: Promise<unknown>, waitsFor?: Pause['waitsFor']): void {
     this.#isBusy = true;
-    this.#isNext = waitsFor === 'calls';
+    // Results take one event-loop iteration. That holds up no query, unless further results have then got in the way.
+    const blocksQueries = (this.#isNext = waitsFor === 'queries' || (waitsFor === 'results' && this.#hasYielded));
     if (waitsFor === 'snapshot') this.#setAwaited(this.#host.clock.now());
+    const resume = (): void => {
+      this.#isBusy = this.#isNext = false;
+      if (this.#isStopped) return;
+      if (waitsFor === 'snapshot') this.#setAwaited(Number.POSITIVE_INFINITY);
+      this.advance(this.#target);
+      if (blocksQueries && !this.blocksQueries) this.#host.queriesUnblocked?.();
+    };
+    if (waitsFor === 'results') {
+      this.#hasYielded = true;
+      return this.#host.clock.defer(resume);
+    }
     // Resume in a later event-loop iteration, so that a wrapper can still add its own state to the snapshot.
-    void ended.then(() =>
-      this.#host.clock.defer(() => {
-        this.#isBusy = this.#isNext = false;
-        if (this.#isStopped) return;
-        if (waitsFor === 'snapshot') this.#setAwaited(Number.POSITIVE_INFINITY);
-        this.advance(this.#target);
-        if (waitsFor === 'calls') this.#host.queriesUnblocked?.();
-      }),
-    );
+    void ended.then(() => this.#host.clock.defer(resume));
   }
 
   #setAwaited(since: number): void {
@@ -405,7 +412,7 @@ export class Applier<Command, Result> {
         if (this.#isStopped) return;
         this.#host.waitChanged();
         then(value);
-        if (!this.#isBusy && this.appliedIndex < this.#target) this.#step();
+        if (!this.#isBusy && this.appliedIndex < this.#target) this.#step(true);
       })
       .catch((error: unknown) => this.#fail(error));
   }

@@ -7,8 +7,10 @@ import { commandOf } from '../sessions/entries.js';
 /** A time during which the state is being read, and should not change. */
 export interface Pause {
   readonly ended: Promise<unknown>;
-  /** Set if the application's code is reading: pending queries or digests, or a snapshot stream. */
-  readonly waitsFor?: 'calls' | 'snapshot';
+  /** Set if the application's code is reading: pending queries, the callers of finished ones, or a snapshot or digest. */
+  readonly waitsFor?: 'queries' | 'results' | 'snapshot';
+  /** Called when a batch begins to wait. The batch then awaits the result instead of `ended`. */
+  begin?(): Promise<unknown>;
   /** Whether an encoded command has to wait. */
   holds(command: Uint8Array): boolean;
 }

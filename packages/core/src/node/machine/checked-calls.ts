@@ -1,8 +1,6 @@
 import { InvalidArgumentError } from '../../errors.js';
-import { isThenable } from '../../util/callbacks.js';
+import { isThenable, onRejection } from '../../util/callbacks.js';
 import type { MachineTraits } from './traits.js';
-
-export class UnreadChunksError extends InvalidArgumentError {}
 
 /** Throws unless `apply` has finished every command. Waiting would not help, because the commands have already overlapped. */
 export function checkResults(results: readonly unknown[], commands: number): void {
@@ -10,6 +8,8 @@ export function checkResults(results: readonly unknown[], commands: number): voi
     throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
   for (const result of results) {
     if (!isThenable(result)) continue;
+    // This error replaces their rejections, which would otherwise end the process.
+    for (const each of results) onRejection(each, () => {});
     throw new Error(
       'apply returned a promise as the result of a command; make apply async, and await each command in a for loop (with Promise.all, the commands would still overlap)',
     );
@@ -33,12 +33,15 @@ export async function restoreWhole(
       failure ??= { error };
       throw error;
     });
+  async function drain(): Promise<void> {
+    for (let rest = await next(); rest.done !== true; rest = await next()) unreadBytes += rest.value.length;
+  }
   // Corrupt data can look like the end, so the checksum goes first.
   async function finish(): Promise<void> {
-    for (let rest = await next(); rest.done !== true; rest = await next()) unreadBytes += rest.value.length;
+    await drain();
     if (failure !== undefined) throw failure.error;
     if (unreadBytes > 0 && !isOwnFormat)
-      throw new UnreadChunksError(
+      throw new InvalidArgumentError(
         `restore stopped ${unreadBytes} bytes before the end of the snapshot, so the state may be incomplete; read all chunks`,
       );
   }
@@ -52,6 +55,8 @@ export async function restoreWhole(
     await restore(iterator);
     await finish();
   } catch (error) {
+    // `restore` may have failed on corrupt data before the checksum. The node can then fetch another snapshot.
+    if (failure === undefined) await drain().catch(() => 'recorded as the failure');
     throw failure === undefined ? error : failure.error;
   }
 }

@@ -11,35 +11,52 @@ import type { MachineTraits } from './traits.js';
 /** After a shorter wait, a timer would cost subscriptions more than it would gain for commands. */
 const MIN_REST_MS = 2;
 
+const resolved = Promise.resolve();
+
 /** Commands wait for a snapshot or a digest until it ends, or until its consumer no longer needs it. */
 export interface Hold extends Pause {
+  readonly since: number;
+  /** Whether commands are waiting. */
+  isAwaited: boolean;
   release(): void;
   /** Called when commands begin to wait. */
   onWait?: () => void;
 }
 
+interface Wait {
+  readonly ended: Promise<void>;
+  readonly end: () => void;
+  readonly timer: Timer;
+}
+
 /**
- * Tracks the calls that are still reading a state after they have returned: asynchronous queries and digests, and
- * snapshot streams. They may overlap each other. `apply` and `restore` wait for them.
+ * Tracks the calls that are still reading a state after they have returned: asynchronous queries and digests, snapshot
+ * streams, and results that their callers have not received yet. They may overlap each other. `apply` and `restore` wait
+ * for them.
  */
 export class Readers {
   /** The node sets these. `limitMs` is how long `apply` or `restore` waits for a query. */
   clock: Clock = systemClock();
   limitMs: () => number = () => 0;
-  /** Whether `apply` has ever returned a promise. Undefined while that is unknown. */
-  hasAsyncApply: boolean | undefined;
   /** Called after queries have kept commands waiting for `ms`. */
   onWaited: (ms: number) => void = () => {};
   /** Whether queries and commands wait for each other. */
   readonly excludesQueries: boolean;
   readonly #holdsSnapshots: boolean;
   readonly #holdsDigests: boolean;
+  readonly #holdsResults: boolean;
   readonly #hasStableChunks: boolean;
   readonly #holds: Pause['holds'];
+  readonly #callPause: Pause;
+  readonly #resultPause: Pause;
   readonly #streams = new Set<Hold>();
-  /** Each function fails a pending call. */
-  readonly #calls = new Set<() => void>();
-  #wait: { readonly ended: Promise<void>; readonly end: () => void; readonly timer: Timer } | undefined;
+  /** The pending queries, each with the function that fails it. */
+  readonly #calls = new Map<Promise<unknown>, (error: Error) => void>();
+  #wait: Wait | undefined;
+  /** Whether a query has returned an object, which may be a part of the state: ever, and since microtasks last ran. */
+  #hasLentResult = false;
+  #hasFreshResult = false;
+  readonly #expireResults = (): void => void (this.#hasFreshResult = false);
 
   /** `holds` tells whether an encoded command changes the state of `machine`. */
   constructor(
@@ -52,103 +69,134 @@ export class Readers {
     const isHeld = this.excludesQueries && machine.hasIsolatedSnapshots !== true;
     this.#holdsSnapshots = isHeld && !this.#hasStableChunks;
     this.#holdsDigests = isHeld && traits.hasIsolatedDigest !== true;
+    // An application's `apply` may return its first promise at any time. A built-in one never does.
+    this.#holdsResults = this.excludesQueries && traits.hasCheapCalls !== true && traits.isBuiltIn !== true;
     this.#holds = holds;
-    if (traits.hasCheapCalls === true || traits.isBuiltIn === true) this.hasAsyncApply = false;
+    this.#callPause = { waitsFor: 'queries', holds, ended: resolved, begin: () => this.#settled() };
+    this.#resultPause = { waitsFor: 'results', holds, ended: resolved };
   }
 
-  /** The pause for a snapshot or a digest that is being read. */
-  get snapshotPause(): Hold | undefined {
+  /** The hold of a snapshot or a digest that is being read. */
+  get hold(): Hold | undefined {
     return this.#streams.size === 0 ? undefined : this.#streams.values().next().value;
   }
 
-  /** The pause for the pending queries. Reading its `ended` starts the time limit. */
-  get callPause(): Pause | undefined {
-    if (this.#calls.size === 0 || !this.excludesQueries) return undefined;
-    const settled = (): Promise<void> => this.settled()!;
-    return {
-      waitsFor: 'calls',
-      holds: this.#holds,
-      get ended() {
-        return settled();
-      },
-    };
+  /**
+   * Returns what the next batch must wait for. A caller receives a result, and a server encodes it, several microtasks
+   * after the query. So a batch that itself starts in a microtask (`isMicrotask`) cannot know that they are done.
+   */
+  pause(isMicrotask: boolean): Pause | undefined {
+    if (this.#streams.size > 0) return this.hold;
+    if (this.#calls.size > 0 && this.excludesQueries) return this.#callPause;
+    return (isMicrotask ? this.#hasLentResult : this.#hasFreshResult) ? this.#resultPause : undefined;
   }
 
   /** Passes on the result of a query. The result is dropped if the state may have changed before it was ready. */
   query<T>(result: T | PromiseLike<T>): T | Promise<T> {
-    if (!isThenable(result)) {
-      // The result may be a part of the state, which a server encodes in a later microtask.
-      if (this.hasAsyncApply !== false && this.#calls.size === 0 && typeof result === 'object')
-        void this.query(Promise.resolve());
-      return result;
+    if (isThenable(result)) return this.#pendingQuery(result as PromiseLike<T>);
+    if (this.#holdsResults && !this.#hasFreshResult && typeof result === 'object') {
+      this.#hasLentResult = this.#hasFreshResult = true;
+      void resolved.then(this.#expireResults);
     }
-    return new Promise<T>((resolve, reject) => {
-      const overtake = (): void => {
-        const remedy = this.excludesQueries ? '; make it faster, or see StateMachine.hasIsolatedReads' : '';
-        const message = `the state machine's query was abandoned, because it kept a change of the state waiting for ${this.limitMs()} ms`;
-        // A client would retry a timeout, and stall one member after another.
-        reject(new InvalidArgumentError(message + remedy));
-      };
-      const end = (): void => void (this.#calls.delete(overtake) && this.#calls.size === 0 && this.#endWait());
-      this.#calls.add(overtake);
-      Promise.resolve(result as PromiseLike<T>).then(
-        (value) => (resolve(value), end()),
-        (error: unknown) => (reject(error), end()),
-      );
-    });
+    return result;
   }
 
-  digest<T>(result: T | Promise<T>): T | Promise<T> {
+  #pendingQuery<T>(result: PromiseLike<T>): Promise<T> {
+    this.#hasLentResult = this.#holdsResults;
+    let fail!: (error: unknown) => void;
+    const call = new Promise<T>((resolve, reject) => {
+      fail = reject;
+      Promise.resolve(result).then(
+        (value) => (resolve(value), this.#ended(call)),
+        (error: unknown) => (reject(error), this.#ended(call)),
+      );
+    });
+    this.#calls.set(call, fail);
+    return call;
+  }
+
+  /** Stops waiting for a result of {@link query} that nobody will use. */
+  abandon(call: Promise<unknown>, error: Error): void {
+    this.#calls.get(call)?.(error);
+    this.#ended(call);
+  }
+
+  #ended(call: Promise<unknown>): void {
+    if (this.#calls.delete(call) && this.#calls.size === 0) this.#endWait();
+  }
+
+  digest<T>(compute: () => T | Promise<T>): T | Promise<T> {
+    const since = this.clock.now();
+    const result = compute();
     if (!this.#holdsDigests || !isThenable(result)) return result;
-    return Promise.resolve(result as Promise<T>).finally(this.#hold().release);
+    return Promise.resolve(result as Promise<T>).finally(this.#addHold(since).release);
   }
 
   /** Returns chunks that show one point in time, and that do not change. */
-  snapshot(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  snapshot(open: () => AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+    const since = this.clock.now();
+    const chunks = open();
     // The consumer reports a value of the wrong type.
     if (this.#hasStableChunks || typeof chunks?.[Symbol.asyncIterator] !== 'function') return chunks;
     if (!this.#holdsSnapshots) return copiedChunks(chunks);
-    return readAhead(chunks, this.clock, this.#hold().release);
+    return readAhead(chunks, this.clock, this.#addHold(since).release);
   }
 
-  #hold(): Hold {
+  #addHold(since: number): Hold {
     let end!: () => void;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const hold: Hold = {
       waitsFor: 'snapshot',
       holds: this.#holds,
+      ended,
+      since,
+      isAwaited: false,
+      begin: () => ((hold.isAwaited = true), hold.onWait?.(), ended),
       release: () => void (this.#streams.delete(hold), end()),
-      get ended() {
-        hold.onWait?.();
-        return ended;
-      },
     };
     this.#streams.add(hold);
     return hold;
   }
 
-  /**
-   * Resolves once no query is pending. The caller must keep new ones from starting. A call that outlasts the
-   * limit is abandoned, because it may never end, or may itself be waiting for a command.
-   */
-  settled(): Promise<void> | undefined {
-    if (this.#calls.size === 0 || this.#wait !== undefined) return this.#wait?.ended;
+  /** Returns a promise if a restore has to wait. The caller must keep new queries from starting. */
+  beforeRestore(): Promise<void> | undefined {
+    // The node has abandoned these, although a hung stream may not have noticed.
+    for (const hold of this.#streams) hold.release();
+    if (this.#calls.size === 0 && !this.#hasLentResult) return undefined;
+    return this.#settled().then(() => new Promise((resolve) => this.clock.defer(resolve)));
+  }
+
+  /** Resolves once no query is pending. One that outlasts the limit is abandoned, because it may never end. */
+  #settled(): Promise<void> {
+    if (this.#calls.size === 0) return resolved;
+    if (this.#wait !== undefined) return this.#wait.ended;
     let end!: () => void;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const since = this.clock.now();
-    const timer = this.clock.setTimer(since + this.limitMs(), () => {
-      for (const overtake of this.#calls) overtake();
-      this.#calls.clear();
-      this.#endWait();
-    });
+    const timer = this.clock.setTimer(since + this.limitMs(), () => this.#abandonQueries(this.#slowQueryError()));
     this.#wait = { ended, end, timer };
     void ended.then(() => this.clock.now() - since >= MIN_REST_MS && this.onWaited(this.clock.now() - since));
     return ended;
   }
 
-  /** Leaves no timer behind when the node stops. */
-  stop(): void {
-    this.#wait?.timer.cancel();
+  /** A client would retry a `TimeoutError`, and stall one member after another. */
+  #slowQueryError(): Error {
+    const [waiter, remedy] = this.excludesQueries
+      ? ['commands or a restore', 'make it faster, or set hasIsolatedReads if it uses a point-in-time view']
+      : ['a restore', 'make it faster'];
+    return new InvalidArgumentError(
+      `the state machine's query was abandoned, because it kept ${waiter} waiting for ${this.limitMs()} ms; ${remedy}; if it awaits its own node, call this.query instead`,
+    );
+  }
+
+  /** Ends all waits, because a stopped node has no use for the results. */
+  stop(error: Error): void {
+    this.#hasLentResult = false;
+    this.#abandonQueries(error);
+  }
+
+  #abandonQueries(error: Error): void {
+    for (const call of this.#calls.keys()) this.abandon(call, error);
   }
 
   #endWait(): void {

@@ -19,6 +19,8 @@ export interface ReadsHost<Query, Answer> {
   appliedIndex(): LogIndex;
   /** If the query has to wait, as for a restore, `later` then gets the task that runs it. */
   query(query: Query, later: (task: () => void) => void): Answer | Promise<Answer>;
+  /** The caller no longer waits for this result of `query`, so commands need not either. */
+  abandon(result: Promise<Answer>, error: RaftError): void;
   /** Whether a query is so cheap that it never waits in the queue, where it could be behind thousands of slow ones. */
   isBounded(query: Query): boolean;
   /** Whether a query must not start now, because of a batch of commands. */
@@ -57,6 +59,8 @@ class Read<Query, Answer> {
   index: LogIndex = 0;
   /** Runs the query. Set from when the read is added to the queue until its turn comes. */
   work: Work | undefined;
+  /** The result of an asynchronous query that has started. */
+  result: Promise<Answer> | undefined;
   isCancelled = false;
   hasExpired = false;
 
@@ -109,7 +113,7 @@ export class Reads<Query, Answer> {
 
   add(query: Query, level: ReadLevel, options: ServedReadOptions, caller: PendingCall<Answer>): void {
     const read = new Read<Query, Answer>(query, options.needsLeader === true);
-    read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why));
+    read.call = this.#calls.add(caller, options, (why) => this.#expired(read, why, options.timeoutMs));
     const mayQueue = options.mayQueue === true;
     if (level === 'local') this.#runQueryAt(read, 0, mayQueue);
     else if (level === 'linearizable' || level === 'lease') join(this.#nextRequest(level), read);
@@ -228,6 +232,7 @@ export class Reads<Query, Answer> {
     try {
       const runQuery = this.#host.query(query, (task) => this.#release(read, task));
       if (!(runQuery instanceof Promise)) return call.resolve(runQuery);
+      read.result = runQuery;
       runQuery.then(
         (value) => call.resolve(value),
         (error: unknown) => call.reject(error),
@@ -237,9 +242,10 @@ export class Reads<Query, Answer> {
     }
   }
 
-  #expired(read: Read<Query, Answer>, why: Expiry): RaftError {
+  #expired(read: Read<Query, Answer>, why: Expiry, timeoutMs: number = this.#calls.defaultTimeoutMs): RaftError {
     const { request, index, work } = read;
     read.hasExpired = true;
+    if (read.result !== undefined) this.#host.abandon(read.result, new AbortedError('the read has ended'));
     if (work !== undefined) this.#queue.delete(work);
     request?.reads.delete(read);
     if (request === undefined && index > 0) this.#confirmed.cancel(read);
@@ -250,11 +256,13 @@ export class Reads<Query, Answer> {
       const reason = this.#host.noLeader() ?? `still waiting for a response from ${awaited}`;
       return new TimeoutError(`the read was not confirmed in time: ${reason}`, { reason });
     }
+    const cause = this.#calls.explainTimeout(timeoutMs);
     if (work !== undefined)
-      return new TimeoutError('the read timed out behind other queries or commands on this node; try again');
-    return new TimeoutError(
-      index > 0 ? `timed out waiting for this node to apply index ${index}; try again` : 'the query timed out',
-    );
+      return new TimeoutError(
+        `the read timed out behind other queries or commands on this node${cause || '; try again'}`,
+      );
+    if (index === 0) return new TimeoutError(`the query timed out${cause}`);
+    return new TimeoutError(`timed out waiting for this node to apply index ${index}${cause || '; try again'}`);
   }
 
   /** Rejects the waiting reads whose clients would rather try another server. */

@@ -4,7 +4,6 @@ import type { Restored, SnapshotReader, Storage } from '../../storage.js';
 import type { LogIndex, SnapshotMeta } from '../../types.js';
 import { SessionsReader } from '../sessions/table-snapshot.js';
 import type { SessionTable } from '../sessions/table.js';
-import { UnreadChunksError } from '../machine/checked-calls.js';
 import type { LeasedMachine } from '../machine/lease.js';
 import { readStateIndex, StaleStateError } from './format/checkpoint.js';
 import { TimeSlice } from './time-slice.js';
@@ -66,16 +65,13 @@ export async function restoreSnapshot(
       if (own.appliedIndex < stateIndex) throw new StaleStateError(own.appliedIndex, stateIndex);
     } else if (own?.isCurrent !== true) {
       if (machine.appliedIndex !== undefined) await verify(reader, clock);
+      await machine.restoreMark?.set();
       if (table.attachment !== undefined) machine.traits.attachment?.offer(table.attachment);
-      await machine.restore(body, reader.meta.index).catch(async (error: unknown) => {
-        // It may have stored a part of the state with the snapshot's index, which the next start would trust.
-        if (error instanceof UnreadChunksError && machine.appliedIndex !== undefined)
-          await machine.restore(await unframeSnapshot(reader.chunks(), () => {}), 0);
-        throw error;
-      });
+      await machine.restore(body, reader.meta.index);
       await machine.upgraded?.(reader.meta.configuration.commandVersion ?? 0);
     }
     table.finish();
+    await machine.restoreMark?.clear();
     return { bytes: reader.size, stateIndex };
   } finally {
     await reader.close();

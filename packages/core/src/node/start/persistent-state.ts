@@ -1,8 +1,9 @@
 import { StorageError } from '../../errors.js';
-import type { StateMachine } from '../../state-machine.js';
 import type { Restored, Storage } from '../../storage.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
+import type { LeasedMachine } from '../machine/lease.js';
+import { RestoreMark } from '../machine/restore-mark.js';
 import type { SessionTable } from '../sessions/table.js';
 import type { OwnState } from '../snapshots/restore.js';
 import { changesState } from '../snapshots/snapshots.js';
@@ -17,9 +18,10 @@ const BATCH_BYTES = 1024 * 1024;
  */
 export async function persistentState(
   storage: Storage,
-  { firstIndex, lastIndex, snapshot }: Restored,
-  machine: Pick<StateMachine, 'appliedIndex'>,
+  restored: Restored,
+  machine: Pick<LeasedMachine, 'appliedIndex' | 'restoreMark'>,
 ): Promise<OwnState> {
+  const { firstIndex, lastIndex, snapshot } = restored;
   // A persistent state machine that does not implement `appliedIndex` would have the whole log applied again.
   const index = machine.appliedIndex === undefined ? 0 : await machine.appliedIndex();
   if (!Number.isSafeInteger(index) || index < 0) {
@@ -30,6 +32,10 @@ export async function persistentState(
   if (index > lastIndex) {
     const message = `the state machine has applied entry ${index}, but the log ends at ${lastIndex}, so they come from different nodes or backups; restore both from the same backup, or delete both if other members have the data`;
     throw new StorageError('RAFT_STORAGE_IDENTITY', message);
+  }
+  if (machine.restoreMark !== undefined && RestoreMark.isIn(restored) && index <= snapshot!.index) {
+    machine.restoreMark.isSet = true;
+    return { appliedIndex: index, isCurrent: false };
   }
   const state = { appliedIndex: index, isCurrent: index >= (snapshot?.index ?? 0) };
   if (snapshot === undefined || state.isCurrent || index < firstIndex - 1) return state;
