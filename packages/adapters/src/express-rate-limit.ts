@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftError } from '@raft/core';
-import { checkFlag, checkInteger } from '@raft/core/internal';
+import { checkFlag, checkInteger, guardLogger } from '@raft/core/internal';
 import type { IncrementResult } from '@raft/kv';
 import { clientParts } from '@raft/kv/internal';
 import { LocalCounts } from './local-counts.js';
@@ -41,9 +41,8 @@ export function rateLimitStore(kv: AdapterKv, options: RateLimitStoreOptions = {
     defaultPrefix: 'rate/',
     extraOptions: ['localFallback'],
   });
-  const local = checkFlag('localFallback', options.localFallback, false)
-    ? new LocalCounts(clientParts.get(kv)?.dispatcher.options.logger)
-    : undefined;
+  const logger = guardLogger(clientParts.get(kv)?.dispatcher.options.logger);
+  const local = checkFlag('localFallback', options.localFallback, false) ? new LocalCounts(logger) : undefined;
   let limit = 0;
   let windowMs = 60_000;
   // An oversized key would fail the call, so with `passOnStoreError`, a long user name would bypass the limit.
@@ -105,7 +104,9 @@ export function rateLimitStore(kv: AdapterKv, options: RateLimitStoreOptions = {
       const refund = { compare: [{ key, absent: false }], success: [{ increment: key, by: -1 }] };
       local?.decrement(key);
       // The response has been sent, and some versions of the middleware would leave the rejection unhandled.
-      await call((limits) => kv.transaction(refund, limits)).catch((error: Error) => process.emitWarning(error));
+      await call((limits) => kv.transaction(refund, limits)).catch((error: unknown) =>
+        logger('warn', 'the rate limiter failed to refund a hit', { event: 'store_call_failed', error }),
+      );
     },
     async resetKey(client) {
       local?.delete(keyOf(client));

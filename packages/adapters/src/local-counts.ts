@@ -17,7 +17,7 @@ export class LocalCounts {
   readonly #logger: Logger;
   #warnedAt = -Infinity;
 
-  constructor(logger: Logger = (_level, message) => process.emitWarning(message)) {
+  constructor(logger: Logger) {
     this.#logger = logger;
   }
 

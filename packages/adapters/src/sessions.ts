@@ -1,4 +1,4 @@
-import { checkInteger, isError } from '@raft/core/internal';
+import { checkInteger, guardLogger, isError } from '@raft/core/internal';
 import { type AdapterKv, type AdapterOptions, resolveOptions } from './options.js';
 import { type SessionRecord, SessionRecords, type WebSession } from './session-records.js';
 
@@ -23,7 +23,8 @@ export function noteCopy<Copy extends object>(loaded: object, copy: Copy): Copy 
 
 /** Applications often call `session.destroy()` without a callback. An outage must not crash them. */
 export function warnOfFailure(error: unknown): void {
-  if (isError(error)) process.emitWarning(error);
+  if (isError(error))
+    guardLogger(undefined)('warn', 'a call to the session store failed', { event: 'store_call_failed', error });
 }
 
 /** Stores web sessions, independently of the framework. */

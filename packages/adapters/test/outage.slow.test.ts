@@ -111,7 +111,6 @@ test('closing the client ends the calls', async () => {
 
 test('localFallback counts per instance until the cluster is back, and warns', async () => {
   const { app, kv, setQuorum, advance, run } = await startCluster();
-  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => void vi.useRealTimers());
   const store = rateLimitStore(kv, { localFallback: true });
   const hit = async (client: string) => (await run(store.increment(client))).totalHits;
@@ -120,7 +119,7 @@ test('localFallback counts per instance until the cluster is back, and warns', a
   expect([await hit('a'), await hit('a'), await hit('b')]).toEqual([1, 2, 1]);
   expect(app.warnings).toEqual([expect.stringContaining('counting per instance')]);
   await run(store.decrement('a'));
-  expect(warn).toHaveBeenCalledOnce();
+  expect(app.warnings.slice(1)).toEqual([expect.stringContaining('failed to refund')]);
   expect(await hit('a')).toBe(2);
   vi.setSystemTime(Date.now() + 60_000);
   expect(await hit('a')).toBe(1);

@@ -38,7 +38,7 @@ describe.each(isLong ? ['hung', 'full'] : ['hung'])('with a %s disk', (fault) =>
     const { client, time, run, setSick } = await startSick(where, sick, fault);
     const [cache, limits] = [keyvStore(client), rateLimitStore(client, { localFallback: true })];
     const isRejected = sick === 'the sole voter' && fault === 'full';
-    using _ = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    using _ = vi.spyOn(console, 'error').mockImplementation(() => {});
     const reads = [];
     for (const ms of [7000, 350]) {
       const writes = [watch(cache.set('a', '')), watch(new WebSessions(client, {}).set('a', {}))];

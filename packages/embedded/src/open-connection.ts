@@ -6,7 +6,6 @@ import type { ClientOptions } from '@raft/service';
 import { tcpConnector } from '@raft/transport-tcp';
 import { cronOf } from './cron.js';
 import { discoveringConnector, noInstance } from './discovering-connector.js';
-import { logToStderr } from './options.js';
 import { parseServers } from './peers.js';
 import type { ClusterConnection, ConnectOptions } from './connection.js';
 
@@ -34,9 +33,10 @@ export async function openConnection(options: ConnectOptions): Promise<ClusterCo
   checkInteger('closeGraceMs', closeGraceMs, 0, MAX_TIMER_MS);
   checkOptional('clusterId', clusterId, 'string');
   checkOptional('logger', options.logger, 'function');
-  const logger = guardLogger(options.logger ?? logToStderr);
+  const logger = guardLogger(options.logger);
 
   const tcp = tcpConnector({
+    logger,
     ...(clusterId !== undefined && { clusterId }),
     ...(tls !== false && { tls: discover === undefined ? tls : tlsForDiscovery(tls, discover) }),
   });

@@ -81,16 +81,6 @@ it('the default logger prints the event name', () => {
   expect(print.mock.calls).toEqual([['raft error: the disk is full [disk_full]']]);
 });
 
-it('the default logger escapes control characters in the message and the error', () => {
-  const print = vi.spyOn(console, 'error').mockReturnValue();
-  onTestFinished(() => print.mockRestore());
-  const error = new Error('b\u001b[2J\nraft error: forged');
-  resolveOptions({ directory: 'data' }).logger('warn', 'a\n\u001b[31m', { error });
-  const [first, second] = String(print.mock.calls[0]).split('\n');
-  expect(first).toBe(String.raw`raft warn: a\n\u001b[31m Error: b\u001b[2J`);
-  expect(second).toBe('  raft error: forged');
-});
-
 it('accepts an empty zone without discover, as from an empty environment variable', () => {
   expect(() => resolveOptions({ directory: 'data', id: '1', peers: { 1: '127.0.0.1:7001' }, zone: '' })).not.toThrow();
 });

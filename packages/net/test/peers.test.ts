@@ -26,6 +26,7 @@ let links: Link[];
 let down: string[];
 let up: string[];
 let lines: string[];
+let lasting: string[];
 let peers: Peers;
 
 function dial(address: string, hello: Hello, queue: EnvelopeQueue, events: PeerLinkEvents) {
@@ -63,6 +64,7 @@ beforeEach(() => {
   down = [];
   up = [];
   lines = [];
+  lasting = [];
   peers = new Peers({
     self: { clusterId: 'c', nodeId: '1' },
     limits: {
@@ -73,7 +75,10 @@ beforeEach(() => {
       maxBackoffMs: 1000,
     },
     logger: (_, message) => void lines.push(message),
-    log: throttledLog((_, message) => void lines.push(message), clock),
+    log: throttledLog((level, message, fields) => {
+      lines.push(message);
+      if (level === 'warn' && fields?.['transient'] !== true) lasting.push(message);
+    }, clock),
     clock,
     random: () => 1,
     advertised: () => 'self:1',
@@ -102,6 +107,26 @@ test('a stable connection that closes is dialed again without a pause', () => {
   expect(links).toHaveLength(2);
 });
 
+test('an outage is transient for 5 s, and a refusal never is', () => {
+  peers.setPeers('g', at(['2', 'two:2']));
+  function fail(times: number, refused: boolean): void {
+    for (let i = 0; i < times; i++) {
+      links.at(-1)!.events.closed({ reason: 'no', opened: false, refused });
+      clock.advanceSync(1000);
+    }
+  }
+  fail(5, false);
+  expect([lines.length, lasting]).toEqual([1, []]);
+  fail(20, false);
+  expect(lasting).toEqual(['cannot reach peer 2 at two:2: no; retrying (for 5 s so far)']);
+  links.at(-1)!.open();
+  clock.advanceSync(60_000);
+  links.at(-1)!.events.closed({ reason: 'reset', opened: true, refused: false });
+  clock.advanceSync(1000);
+  fail(1, true);
+  expect(lasting.slice(1)).toEqual(['refused by peer 2 at two:2: no; retrying']);
+});
+
 describe('a flapping peer', () => {
   const flap = (times: number, openMs: number): void => {
     for (let i = 0; i < times; i++) {
@@ -122,6 +147,7 @@ describe('a flapping peer', () => {
       'lost the connection to peer 2 at two:2: the peer reconnected; retrying',
     ]);
     expect(lines.length).toBeLessThan(25);
+    expect(lasting).not.toEqual([]);
   });
 
   test('is also logged less often when it alternates between two addresses', () => {

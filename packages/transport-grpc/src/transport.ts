@@ -1,4 +1,5 @@
-import { silent, systemClock } from '@raft/core';
+import { systemClock } from '@raft/core';
+import { guardLogger } from '@raft/core/internal';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
 import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
 import { FramedTransport, memberOptions, TlsIdentity } from '@raft/net/internal';
@@ -88,8 +89,8 @@ class Grpc extends FramedTransport implements GrpcTransport {
   readonly #registerAtStart: (() => void) | undefined;
 
   constructor(options: GrpcTransportOptions) {
-    const { clock = systemClock(), callPath = defaultCallPath, logger = silent, onCall } = options;
-    const tls = options.tls && new TlsIdentity(options.tls, logger);
+    const { clock = systemClock(), callPath = defaultCallPath, logger, onCall } = options;
+    const tls = options.tls && new TlsIdentity(options.tls, guardLogger(logger));
     const limits = withDefaults(options.limits);
     super(options, { limits, clock, tls, connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath) }, onCall);
     this.connector = () => grpcConnector({ ...memberOptions(options), callPath });

@@ -111,7 +111,7 @@ describe('the connecting side', () => {
     expect(b.log[0]).toMatch(/^warn refused peer "1" from .*: wrong cluster: expected "one"/);
   });
 
-  test('logs each outage once, however long it lasts', async () => {
+  test('logs an outage when it begins, and once more if it lasts', async () => {
     // Speed up the clock, because the rate limit would hide repeated lines within one second.
     const clock = fastClock(200);
     const limits = { minBackoffMs: 500, maxBackoffMs: 500, handshakeTimeoutMs: 1_000_000 };
@@ -127,8 +127,15 @@ describe('the connecting side', () => {
     const until20s = clock.now() + 20_000;
     await until(() => clock.now() > until20s, 'many attempts have failed');
     const about = (peer: string): string[] => a.log.filter((line) => line.includes(`peer ${peer}`));
-    expect(about('2')).toEqual([expect.stringMatching(/^warn cannot reach peer 2 at .*Protocol error; retrying$/)]);
-    expect(about('3')).toEqual([expect.stringMatching(/^warn cannot reach peer 3 at .*ECONNREFUSED.*; retrying$/)]);
+    const lasting = expect.stringMatching(/retrying \(for \d+ s so far\)$/);
+    expect(about('2')).toEqual([
+      expect.stringMatching(/^warn cannot reach peer 2 at .*Protocol error; retrying$/),
+      lasting,
+    ]);
+    expect(about('3')).toEqual([
+      expect.stringMatching(/^warn cannot reach peer 3 at .*ECONNREFUSED.*; retrying$/),
+      lasting,
+    ]);
   });
 
   test.each([

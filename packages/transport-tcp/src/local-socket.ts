@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
-import { systemClock } from '@raft/core';
+import { silent, systemClock } from '@raft/core';
 import type { CallHandler, Connector, Logger } from '@raft/core';
 import { Admission, InboundConnections, networkConnector, throttledLog } from '@raft/net/internal';
 import { TcpInbound } from './inbound.js';
@@ -50,7 +50,8 @@ export async function serveSocket({ listen, onCall, logger }: SocketServerOption
 /** Opens channels that get their sockets from `open`. The address of a channel appears only in messages. */
 export function socketConnector(open: () => Socket): Connector {
   return networkConnector(
-    {},
+    // The caller handles a lost connection, which is normal when the host changes.
+    { logger: silent },
     {
       limits: withDefaults(),
       connect: (dialOptions) => new TcpOutbound(dialOptions, open()),

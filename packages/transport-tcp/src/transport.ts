@@ -1,4 +1,5 @@
-import { silent, systemClock } from '@raft/core';
+import { systemClock } from '@raft/core';
+import { guardLogger } from '@raft/core/internal';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
 import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
 import { Admission, FramedTransport, listen, memberOptions, TlsIdentity } from '@raft/net/internal';
@@ -59,9 +60,9 @@ class Tcp extends FramedTransport implements TcpTransport {
   readonly #limits: ResolvedLimits;
 
   constructor(options: TcpTransportOptions) {
-    const { nodeId, clock = systemClock(), logger = silent } = options;
+    const { nodeId, clock = systemClock(), logger } = options;
     const limits = withDefaults(options.limits);
-    const tls = options.tls && new TlsIdentity(options.tls, logger);
+    const tls = options.tls && new TlsIdentity(options.tls, guardLogger(logger));
     const onCall: CallHandler = options.onCall ?? ((call) => call.fail(`node ${nodeId} does not serve clients`));
     super(options, { limits, clock, tls, connect: (dialOptions) => new TcpOutbound(dialOptions) }, onCall);
     this.connector = () => tcpConnector(memberOptions(options));

@@ -1,5 +1,5 @@
 import { ChannelError, RaftError } from '@raft/core';
-import type { Connector } from '@raft/core';
+import { type Connector, silent } from '@raft/core';
 import { KvClient } from '@raft/kv';
 import type { TlsFiles } from '@raft/cli/internal';
 
@@ -16,7 +16,8 @@ export interface Cluster {
 
 /** Loads only the transport in use, which halves the run time of a command. */
 export async function connectorFor({ transport, tls }: Pick<Cluster, 'transport' | 'tls'>): Promise<Connector> {
-  const options = tls === undefined ? {} : { tls: tls.config };
+  // A failed command explains why it could not connect.
+  const options = { logger: silent, ...(tls && { tls: tls.config }) };
   return transport === 'grpc'
     ? (await import('@raft/transport-grpc')).grpcConnector(options)
     : (await import('@raft/transport-tcp')).tcpConnector(options);

@@ -70,8 +70,7 @@ export function checkOptions(
 /**
  *
  * Warns about properties that look like misspelled options, for callers that are not type-checked. This is not an
- * error, because callers may add their own properties. Without a logger, the warning goes to the console so that the
- * option is not silently ignored. `options` lists all valid names.
+ * error, because callers may add their own properties. `options` lists all valid names.
  */
 export function warnOfMisspeltOptions<Options extends object>(
   given: Options & { readonly logger?: Logger | undefined },
@@ -83,14 +82,9 @@ export function warnOfMisspeltOptions<Options extends object>(
     const meant = intendedName(typed, missing);
     if (meant === undefined) continue;
     const message = `ignoring unknown option ${typed}; did you mean ${meant}?`;
-    if (typeof given.logger === 'function')
-      guardLogger(given.logger)('warn', message, { event: 'unknown_option', name: typed });
-    else printWarning(message);
+    const logger = guardLogger(typeof given.logger === 'function' ? given.logger : undefined);
+    logger('warn', message, { event: 'unknown_option', name: typed });
   }
-}
-
-export function printWarning(message: string): void {
-  (globalThis as unknown as { console: { warn(message: string): void } }).console.warn(message);
 }
 
 /** Limits the warnings, in case an application passes objects with arbitrary keys. */

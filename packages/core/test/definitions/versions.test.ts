@@ -75,7 +75,7 @@ test.each([
   ['1.2.0', 1],
   [null, 0],
 ])("ignores an application's own field version: %s", (version, warnings) => {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  using warn = vi.spyOn(console, 'error').mockImplementation(() => {});
   expect(defineStateMachine({ ...base, version } as never)().commandVersions).toBeUndefined();
   expect(warn).toHaveBeenCalledTimes(warnings);
 });

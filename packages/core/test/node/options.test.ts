@@ -88,10 +88,12 @@ test('warns about likely misspellings of options, but not about unrelated proper
 });
 
 test('warns on the console when there is no logger, including for storage options', () => {
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const warn = vi.spyOn(console, 'error').mockReturnValue();
   try {
     memoryStorage({ maxByte: 5 } as object);
-    expect(warn.mock.calls).toEqual([['ignoring unknown option maxByte; did you mean maxBytes?']]);
+    expect(warn.mock.calls).toEqual([
+      ['raft warn: ignoring unknown option maxByte; did you mean maxBytes? [unknown_option]'],
+    ]);
   } finally {
     warn.mockRestore();
   }

@@ -36,14 +36,14 @@ test.each<[method: string, event: string, call: () => Promise<unknown>]>([
 ])('prints an error in %s()', async (method, event, call) => {
   const printed = await start(method);
   await shop.run(Promise.allSettled([call()]));
-  expect(printed).toHaveBeenCalledWith(expect.stringContaining(`[${event}]`), error);
+  expect(printed).toHaveBeenCalledWith(expect.stringContaining(`[${event}] Error: ${error.message}`));
 });
 
 test('prints an error in a subscribed query', async () => {
   const printed = await start('query');
   shop.node('1').subscribe(['fees'] as never, () => {});
   await shop.clock.advance(50);
-  expect(printed).toHaveBeenCalledWith(expect.stringContaining('[query_failed]'), expect.any(Error));
+  expect(printed).toHaveBeenCalledWith(expect.stringMatching(/\[query_failed\] .*Error/));
 });
 
 test('prints an error in a whileLeader job', async () => {
@@ -51,7 +51,7 @@ test('prints an error in a whileLeader job', async () => {
   const stop = shop.node('1').whileLeader(fail);
   await shop.clock.advance(50);
   await shop.run(stop());
-  expect(printed).toHaveBeenCalledWith(expect.stringContaining('[job_failed]'), error);
+  expect(printed).toHaveBeenCalledWith(expect.stringContaining(`[job_failed] Error: ${error.message}`));
 });
 
 test('prints an unknown option of a call', async () => {

@@ -124,10 +124,10 @@ describe('invalid arguments', () => {
     expect(servers.asked).toHaveLength(3);
   });
 
-  it('warnings go to process.emitWarning by default', () => {
-    const emit = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  it('warnings go to the console by default', () => {
+    const emit = vi.spyOn(console, 'error').mockImplementation(() => {});
     world({ color: 'red' } as object);
-    expect(emit).toHaveBeenCalledWith(expect.stringContaining('"color"'), 'RaftWarning');
+    expect(emit).toHaveBeenCalledWith(expect.stringContaining('"color"'));
     emit.mockRestore();
   });
 });

@@ -1,5 +1,6 @@
 import { systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
+import { silent } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import type { NetworkTransportOptions } from '../network-transport.js';
 import { TlsIdentity } from '../security/tls-identity.js';
@@ -32,7 +33,8 @@ export function memberOptions(
   options: NetworkTransportOptions & { readonly tls?: TlsConfig | undefined },
 ): NetworkConnectorOptions {
   const { clusterId, nodeId, clusterToken, tls } = options;
-  return { clusterId, member: { nodeId, clusterToken }, ...(tls && { tls }) };
+  // The node handles the errors of its own calls, and its transport logs the same connection and certificate problems.
+  return { clusterId, logger: silent, member: { nodeId, clusterToken }, ...(tls && { tls }) };
 }
 
 /** Throws `InvalidArgumentError` for malformed certificates, keys and tokens. */

@@ -31,7 +31,7 @@ export interface ServiceOptions {
   readonly sent?: (() => ServerStatus['sent']) | undefined;
   /** Returns the `url` of `serveEtcd` for the status, from which the other members learn it. Default: none. */
   readonly etcdUrl?: (() => string | undefined) | undefined;
-  /** Receives internal errors of the service or the node. Default: none. */
+  /** Receives internal errors of the service or the node. Default: the node's logger. */
   readonly logger?: Logger | undefined;
 }
 
