@@ -71,7 +71,7 @@ describe('the --config file', () => {
     ['peers: {1: "a:1", "1": "b:1"}', /has the key 1 twice/],
     [
       'tls:\n  ca: x',
-      /unknown option tls; options are not nested: set tls-ca, tls-cert, tls-key, tls-client-auth at the top level$/,
+      /unknown option tls; options are not nested: set tls-ca, tls-cert, tls-key, tls-crl, tls-client-auth at the top level$/,
     ],
     ['cluster-token: x', /did you mean cluster-token-file\?$/],
     ['auth:\n  tokens: x', /did you mean auth-tokens\?$/],

@@ -1,10 +1,19 @@
 import { InvalidArgumentError } from '@raft/core';
+import type { Logger } from '@raft/core';
+import type { TlsConfig } from '@raft/net';
 import { describeOpenPort, isLocalOnly, TlsIdentity } from '@raft/net/internal';
 import { tokenLookup } from './client-tokens.js';
-import type { JoinOptions, ResolvedOptions } from './options.js';
+import type { ClientTokens } from './client-tokens.js';
+
+interface Credentials {
+  readonly clusterTokens: readonly string[] | undefined;
+  readonly tls: TlsConfig | undefined;
+  readonly insecure: boolean;
+  readonly logger: Logger;
+}
 
 /** Only members of a larger cluster need credentials, so the variable that holds `discover` is probably unset. */
-export function checkSingleNode({ clusterTokens, tls }: Pick<ResolvedOptions, 'clusterTokens' | 'tls'>): void {
+export function checkSingleNode({ clusterTokens, tls }: Credentials): void {
   if (clusterTokens === undefined && tls === undefined) return;
   const option = clusterTokens === undefined ? 'tls' : 'clusterToken';
   throw new InvalidArgumentError(
@@ -17,8 +26,8 @@ export function checkSingleNode({ clusterTokens, tls }: Pick<ResolvedOptions, 'c
  * transport, because a `shared` worker creates one only when it takes over, after a deploy has stopped the old workers.
  */
 export function checkCredentials(
-  { clientTokens }: JoinOptions,
-  { clusterTokens, insecure, logger, tls }: Omit<ResolvedOptions, 'members'>,
+  { clientTokens }: { readonly clientTokens?: ClientTokens | undefined },
+  { clusterTokens, insecure, logger, tls }: Credentials,
   listen: string,
 ): void {
   const hasToken = clusterTokens !== undefined;

@@ -35,6 +35,7 @@ const networkOptions = [
   'listen',
   'advertise',
   'clientTokens',
+  'insecure',
   'voters',
   'bootstrapExpect',
   'removeAfterMs',
