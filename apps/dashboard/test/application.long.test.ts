@@ -92,6 +92,14 @@ it.skipIf(chromiumPath === undefined)(
     await shows('All 3 nodes are healthy.');
     await expect.poll(facts).toEqual(['active version: 1', 'orders: 0', 'order_items: 0', 'customers: 0']);
 
+    await page.setExtraHTTPHeaders({ 'x-forwarded-for': '192.0.2.7' });
+    await page.reload();
+    await page.getByText('because this monitor has no tokens').waitFor();
+    await shows('All 3 nodes are healthy.');
+    expect(await facts()).toEqual(['active version: 1']);
+    await page.setExtraHTTPHeaders({});
+    await page.reload();
+
     const orders = [1, 2, 3].map((number) => `${secret}-${number}`);
     for (const id of orders) await propose('place', id, 1);
     await shows('3 alarms are failing.');

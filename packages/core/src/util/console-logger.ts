@@ -56,7 +56,10 @@ function countRecord(print: Print, key: string): number {
 function formatError(error: unknown, seen: unknown[]): string {
   seen.push(error);
   const format = (): string => {
-    if (!isError(error)) return shorten(String(messageOf(error) ?? '[an object that is not an Error]'));
+    if (!isError(error)) {
+      const text = messageOf(error);
+      return text === undefined ? '[an object that is not an Error]' : shorten(String(text as string));
+    }
     const { name, stack = '', code, cause, errors } = error as Error & { code?: unknown; errors?: unknown };
     const message = describeThrown(error);
     // Some engines leave the message out of the stack, and it may have been changed since.
