@@ -210,7 +210,7 @@ export function createMachine(shape: Shape, environment: Environment): Machine {
     ...(database && { appliedIndex: () => committed!.index }),
     ...(shape.hasVersions && {
       commandVersions: { latest: 1, of: () => 0 },
-      upgraded: () => counted(run(upgraded()), 'asyncUpgrades'),
+      upgraded: (): unknown => counted(run(upgraded()), 'asyncUpgrades'),
     }),
     ...(shape.hasDigest && {
       async digest() {

@@ -45,7 +45,7 @@ export class CarelessApp {
       stopsRestore: () => isFaulty,
       count: (situation) => this.#scene.count(situation),
     });
-    return { machine: machine as HostedApp['machine'], isFaulty, keys: () => (machine.query('inspect') as State).keys };
+    return { machine, isFaulty, keys: () => (machine.query('inspect') as State).keys };
   }
 
   connect(options: AppConnectOptions): AppClient {

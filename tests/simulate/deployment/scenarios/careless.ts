@@ -21,6 +21,9 @@ export const carelessSituations: readonly string[] = [
 
 const TIMEOUT_MS = 5000;
 
+const mayFail = (world: World, call: Promise<unknown>): Promise<unknown> =>
+  call.catch((error: unknown) => error instanceof RaftError || world.violated(error));
+
 /** Starts calls so close together that each meets the state machine in the middle of another. */
 function burst(world: World, rng: Rng, client: Client): Promise<unknown>[] {
   const soon = (call: () => Promise<unknown>): Promise<unknown> =>
@@ -41,18 +44,17 @@ async function check(world: World, { node }: Instance): Promise<void> {
 
 /** Adds bursts of calls, snapshots and checks to the faults, in which any of them may fail. */
 export async function keepBursting(world: World, rng: Rng): Promise<never> {
-  const mayFail = (error: unknown): void => void (error instanceof RaftError || world.violated(error));
   for (;;) {
     await world.sleep(rng.between(0, 3000));
     const clients = world.clients.filter(({ process }) => process.isRunning);
     const members = world.running.filter(({ state, process }) => state === 'ready' && process.isRunning);
     if (clients.length === 0 || members.length === 0) continue;
-    for (const call of burst(world, rng, rng.pick(clients))) call.catch(mayFail);
+    for (const call of burst(world, rng, rng.pick(clients))) void mayFail(world, call);
     const member = rng.pick(members);
     await world.sleep(rng.between(0, world.profile.roundTripMs + 2 * WAIT_MS));
     if (!member.process.isRunning) continue;
-    if (rng.chance(0.5)) member.node!.snapshot({ timeoutMs: TIMEOUT_MS }).catch(mayFail);
-    else if (!world.isPlanned) check(world, member).catch(mayFail);
+    if (rng.chance(0.5)) void mayFail(world, member.node!.snapshot({ timeoutMs: TIMEOUT_MS }));
+    else if (!world.isPlanned) void mayFail(world, check(world, member));
   }
 }
 
@@ -85,6 +87,8 @@ export async function demandAppProgress(world: World, rng: Rng): Promise<void> {
   await Promise.all([
     ...world.clients.flatMap((client) => burst(world, rng, client)),
     leader.node!.snapshot({ timeoutMs: TIMEOUT_MS }),
+    // It is refused if an earlier check is still running.
+    mayFail(world, check(world, leader)),
   ]);
   world.count('progressVerified');
 }

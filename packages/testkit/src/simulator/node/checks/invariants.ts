@@ -202,7 +202,14 @@ export class Invariants {
     if (seen?.role === 'leader' && status.commitIndex > this.ledger.committedIndex)
       this.#checkCommit(id, seen, status, seen.term, this.#disk(id));
     // Its last snapshot can cover entries that no other node has applied.
-    if (seen?.role === 'leader' && status.appliedIndex > this.#outcomeIndex)
+    // So can an on-disk state, whose `apply` may finish while the node stops.
+    const hasNewBatch = seen?.batches.some(
+      (batch) => 'entries' in batch && batch.entries.at(-1)!.index > this.#outcomeIndex,
+    );
+    if (
+      seen !== undefined &&
+      (hasNewBatch === true || (seen.role === 'leader' && status.appliedIndex > this.#outcomeIndex))
+    )
       this.#checkApplied(id, seen, status, this.#disk(id));
   }
 

@@ -49,7 +49,7 @@ export async function replay<Command extends VersionedCommand>(
   let version = 0;
   for (const one of commands) {
     const { index, term, command, commandVersion } = one;
-    if (commandVersion > version) await machine.upgraded?.((version = commandVersion));
+    if (commandVersion > version) await Promise.resolve(machine.upgraded?.((version = commandVersion)));
     const [result] = await machine.apply([{ index, term, command }]);
     await onResult?.(one, result);
   }

@@ -167,7 +167,7 @@ export class Backup {
       reference,
       invariants.commands.filter(({ index }) => index <= lastIndex),
     );
-    if (version !== undefined) await reference.upgraded?.(version);
+    if (version !== undefined) await Promise.resolve(reference.upgraded?.(version));
     if (recoveredIndex !== undefined) reference.recovered?.(recoveredIndex);
     if (later.length > 0) await reference.apply(later);
     const expected = await application.contents(reference);
