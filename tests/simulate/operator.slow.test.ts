@@ -27,14 +27,19 @@ const cases: Record<string, Choices> = {
     writeGapMs: 50,
   },
   'adds a node whose state machine fails': { founders: 1, plan: ['add'], slip: 'failingStateMachine' },
-  'corrects the address of a learner': { founders: 1, plan: ['add'], slip: 'wrongAddressAllowed' },
+  'corrects the address of a learner': { founders: 1, isNew: true, plan: ['add'], slip: 'wrongAddressAllowed' },
   'adds a removed id again': { plan: ['removeAndAddAgain', 'removeAndAddAgain'], slip: 'wrongAddress' },
   'removes a voter while a disk hangs': { plan: ['removeHealthyVoter'], outage: 'memberHung' },
   'demotes a voter that awaits readmission': { plan: ['demoteEmptyVoter'] },
   'replaces all disks of nodes on all interfaces': { plan: ['replaceDisksInTurn'], wildcardShare: 1 },
   'moves nodes on all interfaces': { plan: ['moveWithOutdatedBootstrap', 'moveWhileMemberIsDown'], wildcardShare: 1 },
   'moves two members within seconds': { plan: ['moveTwice', 'moveTwice'], wildcardShare: 0 },
-  'grows a cluster of one after a move': { founders: 1, plan: ['moveWithOutdatedBootstrap', 'add'], wildcardShare: 1 },
+  'grows a cluster of one after a move': {
+    founders: 1,
+    isNew: true,
+    plan: ['moveWithOutdatedBootstrap', 'add'],
+    wildcardShare: 1,
+  },
 };
 
 describe('the cluster keeps its promises when the operator', () => {

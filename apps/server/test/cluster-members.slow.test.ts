@@ -54,6 +54,9 @@ it('restarts with a node that it does not manage, and names that node if the ele
   const startAdded = () => stopAfterTest(start('server', [...flags.split(' '), '--data', join(directory, 'added')]));
   const added = startAdded();
   await startCluster(1);
+  await client(1, `members add 2=${address(2)}`, /cannot add voter 2: .* list all members in --peers, and restart/);
+  await stopCluster(directory);
+  await startCluster(1);
   await client(1, `members add 2=${address(2)}`);
   added.kill('SIGKILL');
   await added.ended;

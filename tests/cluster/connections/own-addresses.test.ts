@@ -39,6 +39,8 @@ function createScene(settings: Partial<OperatorProfile>) {
       const servers = Array.from({ length: count }, create);
       for (const server of servers) {
         server.bootstrap = { ...addressesOf(servers), ...(ownEntry && { [server.id]: ownEntry }) };
+        // A sole founder may then add voters without a restart.
+        server.isNew = count === 1;
         await server.start();
       }
       await application.expectWrite('the start');
@@ -146,6 +148,7 @@ describe('with nodes that listen on all interfaces', () => {
       const learner = await join();
       await change({ learners: [learner.id], addresses: addressesOf([learner]) });
       voter.bootstrap = undefined;
+      voter.isNew = false;
       await move(voter);
       await world.sleep(5000);
       // The learner lags, so the leader cannot send the new address without a response.

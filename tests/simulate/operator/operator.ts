@@ -51,6 +51,7 @@ export class Operator {
   async found(count: number): Promise<void> {
     const founders = Array.from({ length: count }, () => this.world.createServer());
     for (const founder of founders) founder.bootstrap = addressesOf(founders);
+    founders[0]!.isNew = this.world.profile.isNew === true;
     this.intent = new Intent(founders.map(({ id }) => id));
     await Promise.all(founders.map((founder) => founder.start()));
     await this.application.expectWrite('the first start');

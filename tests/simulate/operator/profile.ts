@@ -20,6 +20,8 @@ export interface OperatorProfile {
   /** Whether messages hold only a few entries, so that a short log takes as many round trips as a long one. */
   readonly hasSmallMessages: boolean;
   readonly quiesce: boolean;
+  /** Set only by tests: a sole founder has `isNew`, so it adds voters without a restart that lists their addresses. */
+  readonly isNew?: boolean;
   /** Set only by tests: the slip of every change that has no outage, and the kind of every outage. */
   readonly slip?: string;
   readonly outage?: string;

@@ -1,6 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { makeDirectory } from '../node/data-directory.js';
+import { markName } from '../node/earlier-data.js';
 import { UsageError } from '../usage-error.js';
 import { httpPortOffset } from './options.js';
 import type { ClusterOptions } from './options.js';
@@ -19,6 +20,27 @@ const ownFile = /^(cluster\.json(\.new)?|node-\d\.(log(\.1)?|paused)|\d-nodes-\d
  */
 export function dataFolder({ nodes, basePort }: ClusterOptions): string {
   return `${nodes}-nodes-${basePort}`;
+}
+
+export function dataDirectory(options: ClusterOptions, id: string): string {
+  return join(options.directory, dataFolder(options), `node-${id}`);
+}
+
+/**
+ * Turns the only node into a joining node once it has a log, and returns whether it did. With only itself in `--peers`,
+ * the node would refuse the voters that a user adds.
+ */
+export async function retireSoleFounder(options: ClusterOptions): Promise<boolean> {
+  if (options.nodes > 1 || !options.durable) return false;
+  const directory = dataDirectory(options, '1');
+  const { openStorage } = await import('../storage/open.js');
+  // This fails if the directory is new, or has a problem that the node will report.
+  const inspector = await openStorage(directory, { storage: undefined, groupId: undefined }).catch(() => undefined);
+  const found = await inspector?.verify().finally(() => inspector.close());
+  if (!found?.groups.some(({ lastIndex, snapshot }) => lastIndex > 0 || snapshot !== undefined)) return false;
+  // The mark makes a founder refuse `--join`.
+  await rm(join(directory, markName), { force: true });
+  return true;
 }
 
 /**

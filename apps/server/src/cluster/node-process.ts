@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { DroppedEntries } from '@raft/monitor/internal';
 import { identityOf } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';
-import { dataFolder } from './layout.js';
+import { dataDirectory } from './layout.js';
 import type { ClusterOptions } from './options.js';
 import type { ClusterState, NodeState, TlsFlagValues } from './state.js';
 import { newStopSocket, stopSocketVariable } from './stop-socket.js';
@@ -45,11 +45,16 @@ export interface NodeProcess {
   release(): void;
 }
 
+interface NodeOptions extends ClusterOptions {
+  /** Whether the node gets `--join` instead of `--peers`. */
+  readonly joins: boolean;
+}
+
 /** Throws if the process cannot be started. */
 export function startNode(
   node: NodeState,
   state: ClusterState,
-  options: ClusterOptions,
+  options: NodeOptions,
   tls: TlsFlagValues | undefined,
 ): NodeProcess {
   const logFile = join(options.directory, `node-${node.id}.log`);
@@ -78,12 +83,13 @@ export function startNode(
   }
 }
 
-function serverArguments(node: NodeState, state: ClusterState, options: ClusterOptions): string[] {
+function serverArguments(node: NodeState, state: ClusterState, options: NodeOptions): string[] {
   const peers = state.nodes.map(({ id, address }) => `${id}=${address}`).join(',');
   return [
-    ...['--id', node.id, '--peers', peers, '--cluster-id', state.clusterId, '--http', node.http],
+    ...(options.joins ? ['--join', '--listen', node.address] : ['--peers', peers]),
+    ...['--id', node.id, '--cluster-id', state.clusterId, '--http', node.http],
     ...['--transport', state.transport, '--storage', state.storage],
-    ...(options.durable ? ['--data', join(options.directory, dataFolder(options), `node-${node.id}`)] : []),
+    ...(options.durable ? ['--data', dataDirectory(options, node.id)] : []),
     ...(options.detach ? [] : ['--stop-on-stdin-end']),
     ...options.serverArguments,
   ];

@@ -4,7 +4,7 @@ import { ClusterError } from './cluster-error.js';
 import { identityOf } from './process-identity.js';
 import type { ProcessIdentity } from './process-identity.js';
 import { waitForLeader } from './leader.js';
-import { layOut } from './layout.js';
+import { layOut, retireSoleFounder } from './layout.js';
 import { lastLine, startNode } from './node-process.js';
 import type { NodeProcess } from './node-process.js';
 import { NodeProcesses } from './node-processes.js';
@@ -30,6 +30,7 @@ export type Print = (line: string) => Promise<void>;
  */
 export async function startCluster(options: ClusterOptions, print: Print, stop: AbortSignal): Promise<void> {
   const plain = await layOut(options);
+  const joins = await retireSoleFounder(options);
   const certificates = await certificatesFor(options);
   const layout = certificates === undefined ? plain : { ...plain, tls: certificates.client };
   const supervisor = options.detach ? undefined : await becomeSupervisor();
@@ -44,7 +45,7 @@ export async function startCluster(options: ClusterOptions, print: Print, stop: 
     return saving;
   };
   const nodes = new NodeProcesses({
-    start: (node) => startNode(node, layout, options, certificates?.node(node.id)),
+    start: (node) => startNode(node, layout, { ...options, joins }, certificates?.node(node.id)),
     onRestart: ({ node, identity }) => {
       void print(`node ${node.id} restarted (process ${identity.pid})`);
       save().catch((error: unknown) => void print(`cannot write cluster.json: ${String(error)}`));

@@ -6,7 +6,7 @@ import type { ServerOptions } from './options.js';
 import { UsageError } from '../usage-error.js';
 
 /** Marks the data of a node that bootstrapped its cluster. Nothing else distinguishes it from a node that joined. */
-const markName = 'FOUNDED';
+export const markName = 'FOUNDED';
 
 type Options = Pick<ServerOptions, 'id' | 'clusterId' | 'peers' | 'directory'> &
   Partial<Pick<ServerOptions, 'discovery'>>;

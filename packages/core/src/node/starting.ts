@@ -5,6 +5,7 @@ import type { Restored, Storage } from '../storage.js';
 import type { Transport } from '../transport.js';
 import type { LogIndex } from '../types.js';
 import type { VerifiedBackup } from './backup/restore.js';
+import type { SoleFounder } from './founding/sole-founder.js';
 import type { LeasedMachine } from './machine/lease.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
 import type { SessionTable } from './sessions/table.js';
@@ -21,6 +22,7 @@ export interface Starting {
   readonly sessions: SessionTable;
   /** Whether an autopilot will manage the membership. */
   readonly isManaged: boolean;
+  readonly soleFounder: SoleFounder;
   hasStopped(): boolean;
 }
 

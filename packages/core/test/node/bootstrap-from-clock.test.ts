@@ -13,11 +13,12 @@ const clockIndex = epochMs * 1000;
 
 describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
   /** The members' clocks differ by a second each. */
-  function create(ids: NodeId[], without?: NodeId): void {
+  function create(ids: NodeId[], without?: NodeId, isNew = false): void {
     cluster = testCluster({
       ids,
       options: (id, clock) => ({
         bootstrapFromClock: id !== without,
+        isNew,
         clock: { ...clock, wallNow: () => epochMs + Number(id) * 1000 + clock.now() },
       }),
     });
@@ -30,8 +31,12 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
     }
   }
 
+  async function startJoining(id: NodeId): Promise<void> {
+    await (await cluster.recreate(id, { bootstrap: undefined })).node.start();
+  }
+
   async function wipe(...ids: NodeId[]): Promise<void> {
-    for (const id of ids) await cluster.recreate(id, {}, tappedStorage());
+    for (const id of ids) await cluster.recreate(id, { isNew: false }, tappedStorage());
     for (const id of ids) await cluster.member(id).node.start();
   }
 
@@ -65,15 +70,49 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
     expect(await write('1', '2', '3')).toBe(isVersioned ? 5 : 3);
   });
 
-  test.each(['1', '3'])('a majority bootstraps without node %s, which joins later', async (late) => {
+  test.each(['1', '3'])('with isNew, a majority bootstraps without node %s, which joins later', async (late) => {
     const ids = ['1', '2', '3'];
     const early = ids.filter((id) => id !== late);
-    create(ids);
+    create(ids, undefined, true);
     await start(...early);
-    await cluster.clock.advance(301 * 400);
     await write(...early);
     await start(late);
     expect(await write(...ids)).toBeLessThan(100);
+  });
+
+  test.each(['1', '2', '3'])('waits for node %s, and then starts from the clock', async (late) => {
+    const ids = ['1', '2', '3'];
+    create(ids);
+    await start(...ids.filter((id) => id !== late));
+    await cluster.clock.advance(301 * 400);
+    expect(cluster.members.map(({ node }) => node.status().lastIndex)).toEqual([0, 0, 0]);
+    await start(late);
+    expect(await write(...ids)).toBeGreaterThan(clockIndex);
+  });
+
+  test.each([['1'], ['3'], ['1', '2']])('starts from the clock with empty joining nodes (%#)', async (...joining) => {
+    create(['1', '2', '3']);
+    for (const id of ['1', '2', '3']) await (joining.includes(id) ? startJoining(id) : start(id));
+    expect(await write('1', '2', '3')).toBeGreaterThan(clockIndex);
+  });
+
+  test('starts from the clock after the first founder has restarted as a joining node', async () => {
+    create(['1', '2', '3']);
+    await start('1', '2');
+    await cluster.clock.advance(1000);
+    await startJoining('1');
+    await start('3');
+    expect(await write('1', '2', '3')).toBeGreaterThan(clockIndex);
+  });
+
+  test('a founder whose polls are delayed is not taken for a joining node', async () => {
+    create(['1', '2', '3']);
+    const deliver = cluster.network.block(({ from, type }) => from === '1' && type === 'requestVote');
+    await start('1', '2', '3');
+    await cluster.clock.advance(5000);
+    expect(cluster.member('2').node.status().lastIndex).toBe(0);
+    deliver();
+    expect(await write('1', '2', '3')).toBeGreaterThan(clockIndex);
   });
 
   test('the first voter rejoins its cluster after it has lost its storage', async () => {
@@ -86,11 +125,11 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
   });
 
   test('a founder that has lost its storage rejoins the cluster that has grown from it', async () => {
-    create(['1']);
+    create(['1'], undefined, true);
     await start('1');
     const before = await write('1');
     for (const id of ['2', '3']) {
-      await cluster.join(id);
+      await cluster.join(id, { isNew: false });
       const added = watch(
         cluster.member('1').node.changeMembership({ add: [id], addresses: { [id]: `127.0.0.1:700${id}` } }),
       );

@@ -206,7 +206,7 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
   test('bootstrap members passed on a restart do not change the configuration in the log', async () => {
     cluster = testCluster();
     await cluster.elect();
-    const again = await cluster.recreate('3', { bootstrap: { 3: 'alone:3' }, forward: false });
+    const again = await cluster.recreate('3', { bootstrap: { 3: 'other:3', 4: 'other:4' }, forward: false });
     await again.node.start();
     await cluster.clock.advance(3000);
     const status = again.node.status();
@@ -216,15 +216,15 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
     expect(refused.error).toMatchObject({ leaderAddress: '127.0.0.1:7001' });
   });
 
-  test('a sole founder warns once when its cluster grows, and at each start until bootstrap lists the members', async () => {
+  test('a sole founder warns once when it adds a learner, and at each start until bootstrap lists the members', async () => {
     const warnings = ({ log }: Member) =>
       log.filter(({ message }) => message.endsWith('list all members in bootstrap'));
     cluster = testCluster({ ids: ['1'] });
     const founder = await cluster.elect();
     expect(warnings(founder)).toEqual([]);
     const added = await cluster.join('2');
-    const change = watch(founder.node.changeMembership({ add: ['2'], addresses: { 2: '127.0.0.1:7002' } }));
-    await cluster.clock.until(() => change.value !== undefined, 'node 2 votes');
+    const change = watch(founder.node.changeMembership({ learners: ['2'], addresses: { 2: '127.0.0.1:7002' } }));
+    await cluster.clock.until(() => change.value !== undefined, 'node 2 is added');
     expect([warnings(founder), warnings(added)]).toMatchObject([[{ level: 'warn' }], []]);
 
     const unchanged = await cluster.recreate('1');

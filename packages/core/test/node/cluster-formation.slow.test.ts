@@ -65,17 +65,18 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
     },
   );
 
-  test('a majority warns about an unreachable node, then bootstraps without it after 300 election timeouts', async () => {
+  test('founders say which nodes they wait for, and form the cluster only once all have responded', async () => {
     const cluster = make();
+    const { log, node } = cluster.member('1');
+    const notices = () => log.flatMap(({ message }) => /^cannot bootstrap.* from (.*), which/.exec(message)?.[1] ?? []);
     for (const id of ['1', '2']) {
       await cluster.transport(id).start();
       await cluster.member(id).node.start();
+      await cluster.clock.advance(301 * 400);
     }
-    await cluster.clock.advance(300 * 400 - 1);
-    expect(cluster.member('1').node.status()).toMatchObject({ lastIndex: 0, membership: { voters: ['1', '2', '3'] } });
-    expect(textOf(cluster.member('1'))).toMatch(/no response from 3 \(127.0.0.1:7003\), .* without them in 1\d\d s/);
-    await cluster.clock.advance(1000);
-    expect(cluster.member('1').node.status()).toMatchObject({ role: 'leader', term: 2 });
+    expect(node.status()).toMatchObject({ lastIndex: 0, membership: { voters: ['1', '2', '3'] } });
+    expect([...new Set(notices())]).toEqual(['2 (127.0.0.1:7002), 3 (127.0.0.1:7003)', '3 (127.0.0.1:7003)']);
+    expect((await cluster.elect()).node.status()).toMatchObject({ role: 'leader', term: 2 });
   });
 
   test('a node that voted for the first leader bootstraps the cluster with the others when that leader is lost', async () => {

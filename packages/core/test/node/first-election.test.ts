@@ -44,6 +44,7 @@ describe.each(clusterKinds)('with $name', ({ testCluster }) => {
     'the first member of a cluster that has grown rejoins it after losing its disk and starting %i times',
     async (starts) => {
       cluster = testCluster({ ids: ['1'] });
+      await (await cluster.recreate('1', { isNew: true })).node.start();
       const { node: first } = await cluster.elect();
       const others = [await cluster.join('2', { random: () => 0.3 }), await cluster.join('3')];
       watch(first.changeMembership({ add: ['2', '3'], addresses: { 2: '127.0.0.1:7002', 3: '127.0.0.1:7003' } }));

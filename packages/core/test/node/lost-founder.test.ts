@@ -12,7 +12,7 @@ afterEach(() => cluster.end());
 const defaults = { heartbeatIntervalMs: 100, electionTimeoutMs: { min: 500, max: 1000 } };
 const newDisk = () => tappedStorage(undefined, { hasIdentity: true });
 const joining = { bootstrap: undefined };
-/** Longer than the wait after which a majority of founders gives up on the others. */
+/** Long enough to show that no timeout ends a wait. */
 const SIX_MINUTES = 360_000;
 
 const commandsOf = (id: string): string[] => cluster.member(id).machine.applied.map(({ command }) => command);
@@ -81,6 +81,20 @@ describe.each(clusterKinds)('a cluster that two of three founders have formed, w
   });
 });
 
+it.each([false, true])('two emptied founders wait for the third, which has the data (clock: %s)', async (fromClock) => {
+  cluster = testCluster({ storage: newDisk, options: { ...defaults, bootstrapFromClock: fromClock } });
+  await cluster.elect();
+  await write('3', 'first');
+  await stop('1', '2', '3');
+  for (const id of ['1', '2']) await start(id, {}, 'empty');
+  await cluster.clock.advance(SIX_MINUTES);
+  expect(logOf('1')).toContain('no response from 3 (127.0.0.1:7003)');
+  await start('3');
+  await cluster.clock.advance(10_000);
+  expect(['1', '2'].map((id) => cluster.member(id).node.status().lastIndex)).toEqual([0, 0]);
+  expect(logOf('1')).toContain('node 3 (127.0.0.1:7003) already belongs to one');
+});
+
 it('a founder with a new disk ignores late responses to the polls of its lost disk', async () => {
   cluster = testCluster({ storage: newDisk, options: defaults });
   await cluster.elect();
@@ -105,6 +119,7 @@ describe.each([
 ])('a sole founder that began with %s and has lost its disk', (_, options: () => Partial<Options>) => {
   it('waits for its cluster once a member has campaigned, even if no leader can be elected', async () => {
     cluster = testCluster({ storage: newDisk, ids: ['1'], options: () => ({ ...defaults, ...options() }) });
+    await start('1', { ...options(), isNew: true });
     const { node } = await cluster.elect();
     await write('1', 'first');
     const joiner = (random: number) => ({ ...joining, bootstrapFromClock: false, random: () => random });
@@ -226,6 +241,7 @@ describe('founders with imported on-disk state', () => {
 
   it('send a new member their current state instead of the initial one', async () => {
     cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(imported()) } });
+    await start('1', { ...on(imported()), isNew: true });
     const { node } = await cluster.elect();
     await write('1', 'first');
     const [{ appliedIndex }, disk] = [node.status(), recorderDisk()];
@@ -272,7 +288,7 @@ describe('founders with imported on-disk state', () => {
     expect(logOf('3')).toContain('it will differ from the other members');
   });
 
-  it('do not differ after an interrupted restore that is restarted without the backup', async () => {
+  it('wait after an interrupted restore that is restarted without the backup, until that node is emptied', async () => {
     cluster = testCluster({ storage: newDisk, options: defaults });
     const storage = cluster.member('1').storage;
     await start('1', joining);
@@ -280,8 +296,11 @@ describe('founders with imported on-disk state', () => {
     await start('1', on(imported()));
     for (const id of ['2', '3']) await start(id, on(recorderDisk()));
     await cluster.clock.advance(SIX_MINUTES);
-    await write('1', 'new');
+    expect(leaders()).toEqual([]);
     expect(logOf('1')).toContain('after a failed restore, retry it');
+    expect(logOf('2')).toContain('node 1 (127.0.0.1:7001) has already begun to form or restore one');
+    await start('1', on(recorderDisk()), 'empty');
+    await write('1', 'new');
     expect(commandsOf('1')).toEqual(['new']);
   });
 });

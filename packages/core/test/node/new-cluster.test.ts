@@ -81,9 +81,9 @@ describe('a new cluster that loses a member before its first election', () => {
 });
 
 test('the leader and its followers name the member whose version is unknown', async () => {
-  cluster = testCluster({ options: upTo(1), storage });
+  cluster = testCluster({ options: { ...upTo(1), isNew: true }, storage });
   await start('1', '2');
-  await cluster.clock.advance(125_000);
+  await cluster.clock.advance(5000);
   for (const id of ['1', '2']) {
     expect(await proposeNew(id)).toBe(
       'the command has version 1, but the cluster is still at version 0: the leader has not heard from node 3, so its version is unknown (start it, or remove it)',

@@ -77,7 +77,7 @@ test('removes a voter if the missing one returns during the check', async () => 
 });
 
 test('does not promote a learner that has just gone silent if the majority would need it', async () => {
-  await start({ ids: ['1'] });
+  await start({ ids: ['1'], options: (id) => ({ isNew: id === '1' }) });
   await cluster.join('2');
   request({ learners: ['2'], addresses: { 2: '127.0.0.1:7002' } });
   await cluster.clock.advance(1000);

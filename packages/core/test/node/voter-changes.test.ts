@@ -56,7 +56,7 @@ function heldMachine() {
 }
 
 test.each([100, 200, 300, 400])('grows from one to voters that are %i ms away, under writes', async (roundTripMs) => {
-  const options = { heartbeatIntervalMs: undefined, electionTimeoutMs: undefined };
+  const options = (id: NodeId) => ({ heartbeatIntervalMs: undefined, electionTimeoutMs: undefined, isNew: id === '1' });
   const delayed = (id: NodeId) => ({
     send(group: string, messages: readonly Message[]) {
       cluster.clock.setTimer(cluster.clock.now() + roundTripMs / 2, () => cluster.transport(id).send(group, messages));
@@ -125,7 +125,7 @@ test('the leader does not count itself until its own disk has stored the test wr
 
 describe('a newcomer that has not applied the log', () => {
   test('does not replace the only voter until it has', async () => {
-    await start({ ids: ['1'] });
+    await start({ ids: ['1'], options: (id) => ({ isNew: id === '1' }) });
     const { stateMachine, finish } = heldMachine();
     await cluster.join('2', { stateMachine });
     const outcome = request({ ...adding('2'), remove: ['1'] }, { timeoutMs: 60_000 });

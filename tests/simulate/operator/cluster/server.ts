@@ -39,6 +39,7 @@ export class Server {
   /** Where peers can reach its machine. Change this and the other settings only while the server is down. */
   address: Address;
   bootstrap: Readonly<Record<NodeId, Address>> | undefined;
+  isNew = false;
   setsAdvertise: boolean;
   hasFailingStateMachine = false;
   disk: NodeDisk;
@@ -110,6 +111,7 @@ export class Server {
       listen,
       ...(advertise && { advertise }),
       bootstrap,
+      isNew: this.isNew,
       quiesce,
       ...(hasSmallMessages && { maxMessageBytes: 1024, maxInflightMessages: 8 }),
       ...(snapshotThresholdEntries && { snapshotThresholdEntries, retainedEntries: 2, snapshotChunkBytes: 1024 }),

@@ -97,6 +97,7 @@ async function carryOut(operator: Operator, rng: Rng, plan: Plan): Promise<void>
   const { world, intent } = operator;
   const { change, newcomers } = plan;
   await Promise.all(newcomers.map((server) => server.start()));
+  await prepareToGrow(operator, change);
   const victim = await pickMember(operator, rng);
   if (intent.canSpare(victim.id) && rng.chance(0.4)) await changeDuringOutage(operator, rng, change, victim);
   else {
@@ -109,12 +110,19 @@ async function carryOut(operator: Operator, rng: Rng, plan: Plan): Promise<void>
     server.mayBeRemoved = false;
     server.readdedAt = Math.max(...operator.members.map(({ status }) => status?.membership.index ?? 0));
   }
-  if (intent.members.length === 1 && newcomers.length > 0) {
-    world.count('clustersGrownFromOne');
-    // The founder must not be able to form a cluster alone at its next start.
-    const founder = world.servers.get(intent.members[0]!);
-    if (founder?.bootstrap !== undefined) founder.bootstrap = addressesOf(operator.members);
-  }
+}
+
+/** A node that lists only itself needs a restart with the full list before it adds a voter. */
+async function prepareToGrow(operator: Operator, change: MembershipChange): Promise<void> {
+  const { world, intent } = operator;
+  const founder = operator.members.find(({ bootstrap = {} }) => Object.keys(bootstrap).length === 1);
+  if (founder === undefined || founder.isNew || change.add === undefined) return;
+  world.count('clustersGrownFromOne');
+  await founder.stop();
+  founder.bootstrap = addressesOf([...intent.members, ...change.add].map((id) => operator.server(id)));
+  for (const id of change.add) operator.server(id).isKnownToPeers = true;
+  await founder.start();
+  await operator.waitUntilReady();
 }
 
 async function makeSlip(operator: Operator, rng: Rng, plan: Plan): Promise<void> {

@@ -32,17 +32,18 @@ export interface RaftNodeOptions<Command, Result, Query, Answer> {
   readonly stateMachine: StateMachine<Command, Result, Query, Answer>;
   /**
    * The initial voters and their addresses, including this node. Must be identical on every node. The cluster forms
-   * once all voters confirm that they are not in a cluster yet, or once a majority has after 300 election timeouts.
-   * A sole voter with a network first listens for an existing cluster, by default for two seconds.
-   * From then on, members and addresses come from the log, and these addresses are only a fallback for unreachable
-   * members. If you start with one voter and add more, list them here too, or that voter could bootstrap a second
-   * cluster after losing its data. `joinCluster` calls this option `peers`.
+   * once all voters confirm that they are not in a cluster yet, however long that takes. A sole voter with a network
+   * first listens for an existing cluster, by default for two seconds. From then on, members and addresses come from the
+   * log, and these addresses are only a fallback for unreachable members.
+   *
+   * A node with durable storage that lists only itself refuses to add a voter, and to start with data that has other
+   * voters. To grow its cluster, first restart it with all future voters listed. `joinCluster` calls this option `peers`.
    * @defaultValue none: the node waits to be added to a cluster.
    */
   readonly bootstrap?: Readonly<Record<NodeId, Address>> | undefined;
   /**
    * Starts the log of a new cluster at the Unix time in microseconds, so that it does not reuse the indexes of a cluster
-   * whose data was lost. It takes effect only if every voter in `bootstrap` sets it and takes part in the bootstrap. The
+   * whose data was lost. It takes effect only if every founder sets it, and all voters in `bootstrap` respond. The
    * state machine must support snapshots.
    * @defaultValue false: the log starts at index 1.
    */

@@ -225,7 +225,8 @@ export class NodeMember implements NodeVictim {
       transport,
       stateMachine: deployed?.forNode(stateMachine) ?? stateMachine,
       autoCheck: profile.autoCheck,
-      ...(bootstrap === undefined ? {} : { bootstrap }),
+      // Without `isNew`, a sole founder would refuse to add voters. It never bootstraps again after losing its disk.
+      ...(bootstrap === undefined ? {} : { bootstrap, isNew: Object.keys(bootstrap).length === 1 }),
       ...options,
       priority: profile.priorities[this.id] ?? 1,
       clock: process,
@@ -330,7 +331,7 @@ export class NodeMember implements NodeVictim {
     this.crash();
     this.disk.wipe();
     this.#peers = undefined;
-    // The manual says to restart without `bootstrap`. With it, a majority of empty founders would form a second cluster.
+    // The manual says to restart without `bootstrap`. With it, founders that are all empty would form a second cluster.
     const established = members.filter(({ id, disk }) => profile.voters.includes(id) && disk.durable.lastIndex > 1);
     const isOneOfSeveral = profile.voters.length > 1 && this.#world.diskLosses.wiped.length === 1;
     this.#bootstraps &&= (isOneOfSeveral || 2 * established.length >= profile.voters.length) && this.#rng.chance(0.5);
