@@ -94,7 +94,9 @@ describe.each(variants(['grpc', 'tcp']))('raft-client over %s', (transport) => {
     const [head, first, second] = stdout.split('\n');
     expect(head).toMatch(/^ADDRESS +ID +ROLE +TERM +LEADER +COMMIT +APPLIED +LOG +SNAPSHOT +LAG +VERSION$/);
     expect(first).toMatch(
-      new RegExp(`^${address} +1 +leader +\\d+ +1 +\\d+ +\\d+ +1-\\d+ +0 +- +${version.replaceAll('.', '\\.')}$`),
+      new RegExp(
+        `^${address} +1 +leader +\\d+ +1 +\\d{16} +\\d{16} +\\d{16}-\\d{16} +\\d{16} +- +${version.replaceAll('.', '\\.')}$`,
+      ),
     );
     expect(second).toMatch(/^127\.0\.0\.1:1 +- +unreachable +\S/);
     expect(await asJson(program, ['status', '--peers', peers])).toMatchObject([

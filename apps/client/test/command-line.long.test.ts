@@ -60,8 +60,9 @@ describe('the built commands', () => {
 
   it('raft-client suggests a fix when the server is at its client limit', async () => {
     const { env } = await startServer('--max-clients', '1');
-    await run('client', ['set', 'key', 'seen', '--timeout', '60s'], { env });
-    await stopAfterTest(start('client', ['watch', 'key', '--from-revision', '1'], { env })).says(/seen/);
+    const { stdout } = await run('client', ['set', 'key', 'seen', '--timeout', '60s', '--output', 'json'], { env });
+    const { revision } = JSON.parse(stdout) as { revision: number };
+    await stopAfterTest(start('client', ['watch', 'key', '--from-revision', String(revision)], { env })).says(/seen/);
     expect(await run('client', ['get', 'key', '--timeout', '3s'], { env })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('close other clients, or start the servers with a higher --max-clients'),

@@ -47,6 +47,14 @@ describe('a member that has lost its disk', () => {
     expect(rowOf({ lastIndex: 0 }, { responsive: false })).toMatch(/ 9 +1\.0\.0 +does not respond to the leader$/);
   });
 
+  test('does not lag by the indexes that the cluster skipped when it formed', () => {
+    const start = 1_799_174_009_590_000;
+    const peers = [{ ...peer, matchIndex: 0 }];
+    const leader: KvStatus = { ...status, id: '2', role: 'leader', firstIndex: start + 1, lastIndex: start + 8, peers };
+    const responses = [{ ...status, lastIndex: 0 }, leader].map((one) => ({ address: `a:${one.id}`, status: one }));
+    expect(statusTable(responses).split('\n')[1]).toMatch(/ 9 +1\.0\.0$/);
+  });
+
   test('is marked until its vote counts, whether it or the leader says so', () => {
     const marked = expect.stringMatching(/ 0 +1\.0\.0 +lost its data: its vote does not count yet$/);
     expect([rowOf({ awaitsReadmission: true }), rowOf({}, { awaitsReadmission: true })]).toEqual([marked, marked]);

@@ -182,6 +182,12 @@ it('keeps ten minutes of samples and reports no throughput across a connection g
   expect(later.at(-1)?.writes).toBeUndefined();
 });
 
+it('does not count the indexes that a new cluster skips as writes', () => {
+  const at = (commitIndex: number): LiveReport => report({ 1: { ...leading, commitIndex } });
+  const history = addSample(addSample([], at(1_799_174_000_000_009), 0), at(1_799_174_060_000_002), 1000);
+  expect(history.map(({ writes }) => writes)).toEqual([undefined, undefined]);
+});
+
 it('shows a message flow for one second after its count increases', () => {
   const sent = (count: number): LiveReport => report({ 1: { sent: [{ to: '2', kind: 'heartbeat', count }] } });
   expect(follow([], undefined, sent(5), 0)).toEqual([]);

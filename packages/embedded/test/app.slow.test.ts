@@ -221,6 +221,7 @@ describe('joinCluster({ stateMachine })', () => {
     const all = [await redeploy(0), await redeploy(1), await redeploy(2)] as const;
     await expect.poll(() => all[0].node.status().commandVersion).toBeGreaterThan(storeVersion);
     expect(await all[0].app.propose(['deposit', 'ada', 5], patient)).toBe(5);
+    const { firstIndex } = all[0].node.status();
 
     for (const { node, app } of all) {
       await app.read(['balance', 'ada'], patient);
@@ -231,7 +232,7 @@ describe('joinCluster({ stateMachine })', () => {
     const added = await startBank({ id: '4', peers: { ...members[0]!.peers, 4: address }, join: true });
     await all[0].node.changeMembership({ add: ['4'], addresses: { 4: address } }, patient);
     expect(await added.app.read(['balance', 'ada'], patient)).toBe(5);
-    expect(added.node.status().firstIndex).toBeGreaterThan(1);
+    expect(added.node.status().firstIndex).toBeGreaterThan(firstIndex);
     await expectAgreement(added, 4);
 
     const remote = connect({

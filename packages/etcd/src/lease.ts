@@ -39,8 +39,8 @@ export function leaseMethods(context: EtcdContext): Method[] {
     hasWarned = true;
     const message =
       'the log of this cluster did not start from the clock, so if all members lose their data, etcd clients may see ' +
-      'their lease IDs and revisions reused; bootstrap the next cluster with all members running, and with ' +
-      '--etcd-listen or bootstrapFromClock on each';
+      'their lease IDs and revisions reused; bootstrap the next cluster with raft-server, or with ' +
+      'bootstrapFromClock on every node';
     context.service.logger('warn', message, { event: 'etcd_ids_reusable' });
   }
 

@@ -67,7 +67,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     stateMachine,
     logger,
     ...(restoreFrom !== undefined && { restoreFrom: () => readBackup(restoreFrom) }),
-    ...(fixed?.join === false && { bootstrap: fixed.peers }),
+    // A cluster may replace one that has lost its data, and must not reuse its revisions and fencing tokens.
+    ...(fixed?.join === false && { bootstrap: fixed.peers, bootstrapFromClock: true }),
     ...(commandVersion !== undefined && { commandVersions: pin(stateMachine.commandVersions!, commandVersion) }),
   });
   const { min, max } = node.configure().electionTimeoutMs;

@@ -146,6 +146,25 @@ test('reports a peer that does not respond or has lost its vote, although its la
   expect(pick(status)).toMatchObject({ awaitsReadmission: true, peers: [{ awaitsReadmission: true }] });
 });
 
+test('does not count the indexes that the cluster skipped when it formed as lag', async () => {
+  const start = 1_799_174_009_590_000;
+  const peer = {
+    id: '2',
+    matchIndex: 0,
+    nextIndex: start + 9,
+    inflightMessages: 0,
+    inflightBytes: 0,
+    state: 'probe',
+  } as const;
+  const log = { firstIndex: start + 1, lastIndex: start + 8, commitIndex: start + 7, appliedIndex: 0 };
+  const spy = vi.spyOn(node, 'status').mockReturnValue({ ...node.status(), ...log, peers: [peer] });
+  onTestFinished(() => spy.mockRestore());
+  const lines = (await metrics.render([], { version: '1.2.3' })).split('\n');
+  expect(lines).toContain('raft_peer_lag_entries{peer="2"} 9');
+  expect(lines).toContain('raft_unapplied_entries 8');
+  expect(lines).toContain('raft_last_index 1799174009590008');
+});
+
 test('follows the Prometheus conventions', (context) => {
   const checked = spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' });
   if (checked.error !== undefined) return context.skip('needs promtool (Debian package prometheus)');

@@ -33,6 +33,7 @@ export interface Status {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
+  readonly membership: { readonly index: number };
 }
 
 /** Server processes that a test can start, kill and restart by node ID. Node IDs are 1 to 9. */

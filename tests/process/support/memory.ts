@@ -43,7 +43,8 @@ export async function runMemory(options: MemoryOptions): Promise<MemoryReport> {
     const seconds = Math.round((performance.now() - begun) / 100) / 10;
     const snapshotIndex = await cluster.eventually('no snapshot', 60_000, (all) => {
       const least = Math.min(...all.map(({ snapshotIndex }) => snapshotIndex));
-      return all.length === ids.length && least > 0 ? least : undefined;
+      // The log begins with a snapshot, which does not count.
+      return all.length === ids.length && least > all[0]!.membership.index ? least : undefined;
     });
     await cluster.killAll();
     const restarted = performance.now();

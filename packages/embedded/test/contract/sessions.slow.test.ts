@@ -17,7 +17,10 @@ describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {
     // The id of a session is a log index, so this ends them all, as an hour without contact would.
     const { node } = c.member as Cluster;
     await node.barrier();
-    await Promise.all(Array.from({ length: node.status().commitIndex }, (_, at) => node.closeSession(at + 1)));
+    const { firstIndex, commitIndex } = node.status();
+    await Promise.all(
+      Array.from({ length: commitIndex - firstIndex + 1 }, (_, at) => node.closeSession(firstIndex + at)),
+    );
 
     expect(await Promise.all([app.propose(['add']), app.propose(['add'])])).toEqual([2, 3]);
     await Promise.all([a.kv.set('key', 'first'), a.kv.set('key', 'second')]);
