@@ -7,8 +7,11 @@ import { commandOf } from '../sessions/entries.js';
 /** A time during which the state is being read, and should not change. */
 export interface Pause {
   readonly ended: Promise<unknown>;
-  /** Set if the application's code is reading: pending queries, the callers of finished ones, or a snapshot or digest. */
-  readonly waitsFor?: 'queries' | 'results' | 'snapshot';
+  /**
+   * Set if the application's code is reading: pending queries, the callers of finished ones, a snapshot or digest, or
+   * one of those that is itself waiting for a definition to encode its state.
+   */
+  readonly waitsFor?: 'queries' | 'results' | 'snapshot' | 'encoding';
   /** Called when a batch begins to wait. The batch then awaits the result instead of `ended`. */
   begin?(): Promise<unknown>;
   /** Whether an encoded command has to wait. */

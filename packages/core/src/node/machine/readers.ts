@@ -47,6 +47,7 @@ export class Readers {
   readonly #holdsResults: boolean;
   readonly #hasStableChunks: boolean;
   readonly #holds: Pause['holds'];
+  readonly #ownPause: MachineTraits['pause'];
   readonly #callPause: Pause;
   readonly #resultPause: Pause;
   readonly #streams = new Set<Hold>();
@@ -72,6 +73,7 @@ export class Readers {
     // An application's `apply` may return its first promise at any time. A built-in one never does.
     this.#holdsResults = this.excludesQueries && traits.hasCheapCalls !== true && traits.isBuiltIn !== true;
     this.#holds = holds;
+    this.#ownPause = traits.pause;
     this.#callPause = { waitsFor: 'queries', holds, ended: resolved, begin: () => this.#settled() };
     this.#resultPause = { waitsFor: 'results', holds, ended: resolved };
   }
@@ -86,7 +88,11 @@ export class Readers {
    * after the query. So a batch that itself starts in a microtask (`isMicrotask`) cannot know that they are done.
    */
   pause(isMicrotask: boolean): Pause | undefined {
-    if (this.#streams.size > 0) return this.hold;
+    if (this.#streams.size > 0) {
+      // A wrapped definition may be encoding its state for the stream. That always ends, so it is not a stall.
+      const ended = this.#ownPause?.()?.ended;
+      return ended === undefined ? this.hold : { waitsFor: 'encoding', holds: this.#holds, ended };
+    }
     if (this.#calls.size > 0 && this.excludesQueries) return this.#callPause;
     return (isMicrotask ? this.#hasLentResult : this.#hasFreshResult) ? this.#resultPause : undefined;
   }
