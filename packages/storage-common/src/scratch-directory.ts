@@ -18,7 +18,7 @@ import { syncDirectory, syncName } from './sync.js';
  */
 export const scratchName = 'raft-scratch-v1';
 export const setAsideName = 'raft-set-aside-v1';
-export const markName = 'DISCARDED';
+const markName = 'DISCARDED';
 
 export interface ScratchDirectory {
   /** Where the storage backend keeps its files. */
