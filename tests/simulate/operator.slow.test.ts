@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { isLong } from '../support/tier.js';
+import { LONG_WAIT_MS } from './operator/draw.js';
 import type { Choices } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
 
@@ -15,6 +16,8 @@ test('an operator who follows the manual gets the promised results', async () =>
   // The rarest situations need more seeds than the gate has.
   if (isLong) expect(coverage.missing).toEqual([]);
 });
+
+const withoutFounding: Choices = { bootstrapFromClock: false, lateMs: undefined, absenceMs: undefined };
 
 /** Situations that few random runs reach. tests/mutants/operator.json lists the bugs that they must find. */
 const cases: Record<string, Choices> = {
@@ -40,6 +43,9 @@ const cases: Record<string, Choices> = {
     plan: ['moveWithOutdatedBootstrap', 'add'],
     wildcardShare: 1,
   },
+  'empties disks while the other members are down': { plan: [], absenceMs: LONG_WAIT_MS },
+  'empties disks of a cluster that has grown from one': { founders: 1, plan: ['addTwo'], absenceMs: 10_000 },
+  'starts founders late': { plan: [], lateMs: 20_000, bootstrapFromClock: true },
 };
 
 describe('the cluster keeps its promises when the operator', () => {
@@ -47,7 +53,7 @@ describe('the cluster keeps its promises when the operator', () => {
     for (const seed of seedsUpTo(isLong ? 40 : 8)) {
       const { failure, log } = await simulateOperator(
         { seed, log: true },
-        { founders: 3, writeGapMs: undefined, ...choices },
+        { founders: 3, writeGapMs: undefined, ...withoutFounding, ...choices },
       );
       expect(failure && [log[0], ...log.slice(-40)].join('\n'), `seed ${seed}`).toBeUndefined();
     }
@@ -59,7 +65,7 @@ test.each([
   ['the leader reaches it despite a wrong address', 875_842_787],
   ['a report of its removal arrives after its addition', 875_843_396],
 ])('a removed node is added again when %s (seed %i)', async (_, seed) => {
-  expect((await simulateOperator({ seed })).failure).toBeUndefined();
+  expect((await simulateOperator({ seed }, withoutFounding)).failure).toBeUndefined();
 });
 
 test('a seed repeats its run exactly, with or without a log', async () => {

@@ -12,6 +12,7 @@ export class Application {
   readonly acknowledged: number[] = [];
   readonly #world: World;
   #written = 0;
+  #isIdle = false;
 
   constructor(world: World) {
     this.#world = world;
@@ -23,8 +24,15 @@ export class Application {
     for (;;) {
       await world.sleep(gapMs);
       const server = (rng.chance(0.9) ? world.leader : undefined) ?? rng.pick([...world.servers.values()]);
-      if (server.isUp) this.#write(server).catch((error: unknown) => world.violated(error));
+      if (server.isUp && !this.#isIdle) this.#write(server).catch((error: unknown) => world.violated(error));
     }
+  }
+
+  /** Waits without writing, because minutes of failing writes would only cost CPU time. */
+  async idle(ms: number): Promise<void> {
+    this.#isIdle = true;
+    await this.#world.sleep(ms);
+    this.#isIdle = false;
   }
 
   /** Fails the run unless a write succeeds in time. Returns the membership, once no change is half done. */
@@ -43,12 +51,19 @@ export class Application {
 
   /** Fails the run unless a linearizable read on the server returns every write that was acknowledged before it. */
   async expectAllWrites(server: Server): Promise<void> {
+    const code = await this.expectNoLostWrites(server, RECOVERY_MS);
+    must(code === 'ok', () => `a read on node ${server.id} failed with ${code}`);
+  }
+
+  /** Like {@link expectAllWrites}, but the read may fail. Returns its result code. */
+  async expectNoLostWrites(server: Server, timeoutMs = WRITE_TIMEOUT_MS): Promise<string> {
     const expected = [...this.acknowledged];
-    const outcome = await server.call((node) => node.read(undefined, { timeoutMs: RECOVERY_MS }));
-    must(outcome.code === 'ok', () => `a read on node ${server.id} failed with ${outcome.code}`);
+    const outcome = await server.call((node) => node.read(undefined, { timeoutMs }));
+    if (outcome.code !== 'ok') return outcome.code;
     const stored = new Set(outcome.value);
     const lost = expected.filter((number) => !stored.has(number));
     must(lost.length === 0, () => `node ${server.id} lacks the acknowledged writes ${lost.join()}`, 'durability');
+    return outcome.code;
   }
 
   async #write(server: Server): Promise<boolean> {

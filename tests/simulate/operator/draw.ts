@@ -1,10 +1,12 @@
-import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { changes } from './procedures/changes.js';
 import { maintenance } from './procedures/maintenance.js';
 import type { Procedure } from './procedures/procedure.js';
 import type { OperatorProfile } from './profile.js';
 
 const PROCEDURES_PER_RUN = 6;
+/** Long enough to show that no timeout ends the wait for a founder. */
+export const LONG_WAIT_MS = 360_000;
 
 export const procedures: Readonly<Record<string, Procedure>> = { ...changes, ...maintenance };
 
@@ -21,7 +23,7 @@ export function drawOperatorProfile(
 ): OperatorProfile {
   const names = plan ?? Array.from({ length: PROCEDURES_PER_RUN }, () => rng.pick(Object.keys(procedures)));
   const founders = rng.pick([1, 1, 2, 3, 3, 3, 3, 5]);
-  return {
+  const profile = {
     founders: nodes ?? founders,
     roundTripMs: rng.pick([1, 20, 100, 300]),
     distantShare: rng.pick([0.3, 1]),
@@ -41,4 +43,9 @@ export function drawOperatorProfile(
       seed: rng.seed(),
     })),
   };
+  // A separate generator leaves the other draws of a seed unchanged.
+  const extra = new Rng(profile.faults[0]?.seed ?? 0).fork();
+  const waitMs = (): number => extra.pick([0, 1000, 5000, 5000, 20_000, LONG_WAIT_MS]);
+  const lateMs = extra.chance(0.5) ? waitMs() : undefined;
+  return { bootstrapFromClock: extra.chance(0.5), lateMs, absenceMs: waitMs(), ...profile };
 }

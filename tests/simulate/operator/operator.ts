@@ -44,18 +44,13 @@ export class Operator {
     return this.intent.members.map((id) => this.server(id));
   }
 
-  server(id: NodeId): Server {
-    return this.world.servers.get(id)!;
+  /** The member that lists only itself, if any. */
+  get soleFounder(): Server | undefined {
+    return this.members.find(({ bootstrap = {} }) => Object.keys(bootstrap).length === 1);
   }
 
-  async found(count: number): Promise<void> {
-    const founders = Array.from({ length: count }, () => this.world.createServer());
-    for (const founder of founders) founder.bootstrap = addressesOf(founders);
-    founders[0]!.isNew = this.world.profile.isNew === true;
-    this.intent = new Intent(founders.map(({ id }) => id));
-    await Promise.all(founders.map((founder) => founder.start()));
-    await this.application.expectWrite('the first start');
-    await this.waitUntilReady();
+  server(id: NodeId): Server {
+    return this.world.servers.get(id)!;
   }
 
   /** Runs a correct command, and retries it until it succeeds. Only a failover or another change may delay it. */

@@ -20,6 +20,11 @@ export interface OperatorProfile {
   /** Whether messages hold only a few entries, so that a short log takes as many round trips as a long one. */
   readonly hasSmallMessages: boolean;
   readonly quiesce: boolean;
+  readonly bootstrapFromClock?: boolean | undefined;
+  /** How long after the others some founders start. Undefined: all start together. */
+  readonly lateMs?: number | undefined;
+  /** How long members with data stay down after the run has emptied other disks. Undefined: it empties none at its end. */
+  readonly absenceMs?: number | undefined;
   /** Set only by tests: a sole founder has `isNew`, so it adds voters without a restart that lists their addresses. */
   readonly isNew?: boolean;
   /** Set only by tests: the slip of every change that has no outage, and the kind of every outage. */

@@ -11,6 +11,7 @@ import { drawOperatorProfile, procedures } from './draw.js';
 import type { Choices } from './draw.js';
 import { describeRoles } from './intent.js';
 import { Operator } from './operator.js';
+import { emptyDisks, formCluster } from './procedures/founding.js';
 import { outages } from './procedures/outages.js';
 import { slips } from './procedures/slips.js';
 
@@ -22,6 +23,11 @@ const situations = [
   'idsReusedEmpty',
   'idsReusedWithData',
   'clustersGrownFromOne',
+  'lateFounders',
+  'lateJoiningNodes',
+  'minorityOfDisksEmptied',
+  'majorityOfDisksEmptied',
+  'allDisksEmptied',
   'movesAnnouncedByNode',
   'movesAnnouncedByOperator',
   'proceduresWithoutPause',
@@ -71,9 +77,12 @@ export async function simulateOperator(options: RunOptions, fixed?: Choices): Pr
   };
 }
 
-async function play(operator: Operator, { onlyFaults }: RunOptions): Promise<void> {
+async function play(operator: Operator, { onlyFaults, seed: runSeed }: RunOptions): Promise<void> {
   const { world, application } = operator;
-  await operator.found(world.profile.founders);
+  const { absenceMs, founders, isNew = false } = world.profile;
+  const foundingRng = new Rng(runSeed).fork();
+  const servers = Array.from({ length: founders }, () => Object.assign(world.createServer(), { isNew }));
+  await formCluster(operator, servers, foundingRng);
   for (const [number, { name: planned, atMs, seed }] of world.profile.faults.entries()) {
     if (onlyFaults?.includes(number) === false) continue;
     if (atMs === 0) world.count('proceduresWithoutPause');
@@ -94,6 +103,7 @@ async function play(operator: Operator, { onlyFaults }: RunOptions): Promise<voi
   await application.expectWrite('the last procedure');
   await expectIntendedState(operator);
   for (const member of operator.members) await application.expectAllWrites(member);
+  if (absenceMs !== undefined) await emptyDisks(operator, absenceMs, foundingRng);
 }
 
 /** Every member must know the intended roles and the real addresses, and none may consider itself removed. */

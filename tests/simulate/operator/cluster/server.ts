@@ -112,6 +112,7 @@ export class Server {
       ...(advertise && { advertise }),
       bootstrap,
       isNew: this.isNew,
+      bootstrapFromClock: world.profile.bootstrapFromClock,
       quiesce,
       ...(hasSmallMessages && { maxMessageBytes: 1024, maxInflightMessages: 8 }),
       ...(snapshotThresholdEntries && { snapshotThresholdEntries, retainedEntries: 2, snapshotChunkBytes: 1024 }),

@@ -112,12 +112,12 @@ async function carryOut(operator: Operator, rng: Rng, plan: Plan): Promise<void>
   }
 }
 
-/** A node that lists only itself needs a restart with the full list before it adds a voter. */
+/** A node that lists only itself refuses a voter. Only then does the operator restart it with the full list. */
 async function prepareToGrow(operator: Operator, change: MembershipChange): Promise<void> {
-  const { world, intent } = operator;
-  const founder = operator.members.find(({ bootstrap = {} }) => Object.keys(bootstrap).length === 1);
+  const { world, intent, soleFounder: founder } = operator;
   if (founder === undefined || founder.isNew || change.add === undefined) return;
   world.count('clustersGrownFromOne');
+  if ((await operator.attempt(change, ['RAFT_INVALID_ARGUMENT', 'ok'])) === 'ok') return;
   await founder.stop();
   founder.bootstrap = addressesOf([...intent.members, ...change.add].map((id) => operator.server(id)));
   for (const id of change.add) operator.server(id).isKnownToPeers = true;

@@ -73,7 +73,9 @@ export const slips: Readonly<Record<string, Slip>> = {
     applies: hasNewcomer,
     async run(operator, rng, { newcomers: [server] }) {
       const id = rng.pick(['typo', rng.pick(operator.intent.voters)]);
-      await operator.attempt({ add: [id], addresses: { [id]: server!.address } }, ['RAFT_MEMBER_UNREACHABLE']);
+      const expected: Code[] = ['RAFT_MEMBER_UNREACHABLE'];
+      if (operator.soleFounder !== undefined) expected.push('RAFT_INVALID_ARGUMENT');
+      await operator.attempt({ add: [id], addresses: { [id]: server!.address } }, expected);
     },
   },
 
