@@ -155,8 +155,14 @@ describe('a node with existing data', () => {
   });
 
   it('can restart with --join if it was added to a cluster', async () => {
-    const founder = typed(line(`--peers 1=127.0.0.1:${port}`));
-    await founder.says(/leader in term/);
+    const alone = line(`--peers 1=127.0.0.1:${port}`);
+    const first = typed(alone);
+    await first.says(/leader in term/);
+    await stop(first);
+    const both = `1=127.0.0.1:${port},2=127.0.0.1:${port + 1}`;
+    const founder = typed(line(`--peers ${both}`));
+    const [, fields] = await founder.says(/\{([^{}]*)"msg":"--peers differs from the stored membership/);
+    expect(fields).toContain(`"membership":"1=127.0.0.1:${port}","peers":"${both}"`);
     const second = `raft-server --id 2 --join --listen 127.0.0.1:${port + 1} --transport tcp --storage level --data other`;
     const joined = typed(second);
     await joined.says(/up, on/);
@@ -167,13 +173,10 @@ describe('a node with existing data', () => {
     await again.says(/--join: resuming in the cluster that the stored data belongs to/);
     // The node finds a leader or is elected itself.
     await again.says(/"leaderId":"[12]"/);
-    // The first node logs that --peers differs from the stored membership.
     await stop(founder);
-    const restarted = typed(line(`--peers 1=127.0.0.1:${port}`));
-    const [, fields] = await restarted.says(/\{([^{}]*)"msg":"--peers differs from the stored membership/);
-    expect(fields).toContain(
-      `"membership":"1=127.0.0.1:${port},2=127.0.0.1:${port + 1}","peers":"1=127.0.0.1:${port}"`,
-    );
+    const refused = typed(alone);
+    await refused.says(/cannot start node 1, whose cluster has other voters \(2\): .* list all members in --peers/);
+    expect((await refused.ended).code).toBe(2);
   });
 });
 

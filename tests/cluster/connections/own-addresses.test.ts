@@ -92,12 +92,14 @@ describe('with nodes that listen on all interfaces', () => {
   const wildcard = { wildcardShare: 1 };
 
   test('a lost disk is replaced, and a node is added', () =>
-    run(wildcard, async ({ application, change, found, join }) => {
+    run(wildcard, async ({ application, change, found, join, world }) => {
       const [, lost] = await found();
       await lost.stop('kill');
       lost.replaceDisk();
       await lost.start();
       await application.expectAllWrites(lost);
+      await world.waitFor('the readmission', 10_000, () => (lost.status!.awaitsReadmission ? 'pending' : undefined));
+      await application.expectWrite('the readmission');
       const added = await join();
       await change({ learners: [added.id], addresses: addressesOf([added]) });
       await application.expectAllWrites(added);

@@ -240,14 +240,17 @@ describe('founders with imported on-disk state', () => {
   });
 
   it('send a new member their current state instead of the initial one', async () => {
-    cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(imported()) } });
-    await start('1', { ...on(imported()), isNew: true });
-    const { node } = await cluster.elect();
+    const database = imported();
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: { ...defaults, ...on(database) } });
+    await cluster.elect();
+    await start('1', { ...on(database), bootstrap: { 1: '127.0.0.1:7001', 2: '127.0.0.1:7002' } });
+    const { node } = cluster.member('1');
     await write('1', 'first');
     const [{ appliedIndex }, disk] = [node.status(), recorderDisk()];
     await cluster.join('2', on(disk));
     await done(node.changeMembership({ add: ['2'], addresses: { 2: '127.0.0.1:7002' } }));
     expect(disk.restored[0]).toBeGreaterThanOrEqual(appliedIndex);
+    expect(commandsOf('2')).toEqual(['old', 'first']);
   });
 
   it('found the cluster after a restart during the first snapshot', async () => {
