@@ -163,6 +163,22 @@ describe('storage-file: full disk', () => {
     await storage.close();
   });
 
+  test('a commit index of 0 in the log replaces an older one in the superblock', async () => {
+    const disk = new SimulatedDisk(seededRandom(4));
+    const make = (): Storage =>
+      fileStorage({ directory: '/data', segmentBytes: 128 * KiB, fileSystem: disk.fileSystem() });
+    disk.capacity = 20 * KiB;
+    const storage = make();
+    await storage.open(identity);
+    await storage.append({ hardState: { ...vote(7), commitIndex: 1 }, entries: [] });
+    disk.capacity = Number.POSITIVE_INFINITY;
+    await storage.append({ hardState: vote(7), entries: [entry(1, 7)] });
+    await storage.close();
+    const again = make();
+    assert.deepEqual((await again.open(identity)).hardState, vote(7));
+    await again.close();
+  });
+
   test('a vote stored in the superblock survives the loss of either slot', async () => {
     for (const slot of [0, 1]) {
       const disk = new SimulatedDisk(seededRandom(4));
