@@ -27,8 +27,8 @@ afterEach(async () => {
 });
 
 /** Starts a single node. */
-function single(args: readonly string[], options: RunOptions = {}): RunningProgram {
-  const own = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--http', `127.0.0.1:${port + 100}`];
+function single(args: readonly string[], options: RunOptions = {}, httpHost = '127.0.0.1'): RunningProgram {
+  const own = ['--id', '1', '--peers', `1=127.0.0.1:${port}`, '--http', `${httpHost}:${port + 100}`];
   const program = start('server', [...own, ...args], options);
   running.push(program);
   return program;
@@ -53,6 +53,9 @@ async function client(...args: string[]): Promise<Outcome> {
   return run('client', [...args, '--peers', `127.0.0.1:${port}`, '--transport', 'tcp', '--timeout', '60s']);
 }
 
+/** The server does not recognize this form of the address as loopback. */
+const networkHost = '[::ffff:127.0.0.1]';
+
 describe('a single node', () => {
   it('runs entirely in memory, without a port', async () => {
     const program = single(['--transport', 'inmemory', '--storage', 'inmemory']);
@@ -72,13 +75,16 @@ describe('a single node', () => {
       expect(JSON.parse(line)).toMatchObject({ node: '1', cluster: 'raft' });
   });
 
+  it('exits with 2 if its port would be open to unauthenticated clients', async () => {
+    const { code, stderr } = await single(['--listen', `${networkHost}:${port}`]).ended;
+    expect([code, stderr]).toEqual([2, expect.stringContaining('add --auth-tokens and --cluster-token-file')]);
+  });
+
   it.each([
-    ['warns once if its port is open to unauthenticated clients', [], 1],
+    ['warns once if its --http port is open to unauthenticated clients', [], 1],
     ['does not warn with --insecure', ['--insecure'], 0],
   ])('%s', async (_, flags, warnings) => {
-    // The server does not recognize this form of the address as loopback.
-    const listen = ['--listen', `[::ffff:127.0.0.1]:${port}`, '--advertise', `127.0.0.1:${port}`];
-    const program = single([...listen, ...flags]);
+    const program = single(flags, {}, networkHost);
     await waitForLeader();
     program.kill('SIGTERM');
     const { stderr } = await program.ended;
