@@ -83,17 +83,18 @@ describe.each([false, true])('a handwritten state machine with shared: %s', (sha
 });
 
 test("only the application's commands wait for its snapshot, and their error names hasIsolatedSnapshots", async () => {
-  let pause: Promise<void> | undefined;
+  let pause = Promise.resolve();
   let isReading = false;
   let resume!: () => void;
   const machine = bank({
     async *snapshot() {
-      isReading = pause !== undefined;
+      isReading = true;
       await pause;
       yield codec.encode(this.accounts);
     },
   });
   const { app, kv, node } = await join(machine, false);
+  isReading = false;
   pause = new Promise((resolve) => (resume = resolve));
   const snapshot = node!.snapshot(patient);
   try {

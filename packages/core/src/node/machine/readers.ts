@@ -99,7 +99,7 @@ export class Readers {
 
   /** Passes on the result of a query. The result is dropped if the state may have changed before it was ready. */
   query<T>(result: T | PromiseLike<T>): T | Promise<T> {
-    if (isThenable(result)) return this.#pendingQuery(result as PromiseLike<T>);
+    if (isThenable(result)) return this.#pendingQuery(result);
     if (this.#holdsResults && !this.#hasFreshResult && typeof result === 'object') {
       this.#hasLentResult = this.#hasFreshResult = true;
       void resolved.then(this.#expireResults);
@@ -135,7 +135,7 @@ export class Readers {
     const since = this.clock.now();
     const result = compute();
     if (!this.#holdsDigests || !isThenable(result)) return result;
-    return Promise.resolve(result as Promise<T>).finally(this.#addHold(since).release);
+    return Promise.resolve(result).finally(this.#addHold(since).release);
   }
 
   /** Returns chunks that show one point in time, and that do not change. */

@@ -57,7 +57,7 @@ describe('a method that awaits its own node gets an error that names this.query'
     let error: unknown;
     const t: Started = await startBank({
       commandVersions: { latest: 1, automatic: 0, of: () => 1 },
-      upgraded: () => t.node.read('all', local).catch((caught) => (error = caught)),
+      upgraded: (): unknown => t.node.read('all', local).catch((caught) => (error = caught)),
     });
     await t.run(t.node.propose(1, { timeoutMs: 10_000 }));
     expect(String(error)).toEqual(namesQuery);

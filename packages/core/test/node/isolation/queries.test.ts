@@ -161,7 +161,7 @@ test('a restore waits for a pending query, and for its caller to receive the res
     { retainedEntries: 0 },
   );
   let read: Promise<unknown> | undefined;
-  await t.sendSnapshot(() => (read = t.nodeOf('3').read('all', local).then(encodeLater)));
+  await t.sendSnapshot(() => void (read = t.nodeOf('3').read('all', local).then(encodeLater)));
   await t.clock.advance(LIMIT_MS / 2);
   expect(t.nodeOf('3').status().snapshotIndex).toBe(0);
   open();
@@ -173,7 +173,7 @@ test('a restore waits for a pending query, and for its caller to receive the res
 
 /** Like a server, which encodes a result several microtasks after the query. */
 async function encodeLater(accounts: unknown): Promise<unknown> {
-  for (let n = 0; n < 20; n++) await undefined;
+  for (let n = 0; n < 20; n++) await Promise.resolve();
   return structuredClone(accounts);
 }
 
@@ -194,7 +194,7 @@ describe('a result that is a part of the state', () => {
     isAsync = true;
     let read: Promise<unknown> | undefined;
     // This listener runs immediately before the node would apply the entry.
-    t.node.on('commit', () => (read ??= t.node.read('all', local).then(encodeLater)));
+    t.node.on('commit', () => void (read ??= t.node.read('all', local).then(encodeLater)));
     await t.run(t.node.propose(1));
     expect(await read).toEqual({ ada: -1, bob: 1 });
   });

@@ -154,7 +154,7 @@ describe('a restore', () => {
     ['catches the error', async (chunks) => void (await buffer(chunks).catch(() => {}))],
     ['replaces the error', (chunks) => buffer(chunks).then(undefined, () => Promise.reject(new Error('other')))],
     ['stops before the error', stopsEarly],
-    ['fails before the error', (chunks) => stopsEarly!(chunks).then(() => Promise.reject(new Error('bad record')))],
+    ['fails before the error', (chunks) => stopsEarly(chunks).then(() => Promise.reject(new Error('bad record')))],
   ])('reports a corrupt snapshot although it %s', async (_, restore) => {
     await expect(restoreWhole(corrupt(), { identity: {} }, restore!)).rejects.toBe(corruption);
   });
@@ -194,7 +194,7 @@ describe('a restore', () => {
     test("is repeated if the leader's snapshot was not confirmed, although the term has risen meanwhile", async () => {
       const disk = { index: 0, restores: 0 };
       const { opened, open } = gate();
-      const slowly: Methods['restore'] = (chunks) => opened.then(() => stopsEarly!(chunks));
+      const slowly: Methods['restore'] = (chunks) => opened.then(() => stopsEarly(chunks));
       const create = (id: string) => (id === '3' ? onDisk(disk, slowly, crash) : onDisk({ index: 0, restores: 0 }));
       const t = await startBank(create, ['1', '2', '3'], { retainedEntries: 0 });
       await t.run(t.node.propose(1));
