@@ -115,8 +115,8 @@ export const overlapCases: readonly StateMachineCase[] = [
       const machine = fixture.create();
       if (!hasViews(machine) || machine.digest === undefined) return;
       for (const entry of fixture.entries) {
-        const then = structuredClone(await machine.digest());
-        const [during] = await Promise.all([machine.digest(), apply(machine, [entry])]);
+        const then: unknown = structuredClone(await machine.digest());
+        const [during]: unknown[] = await Promise.all([machine.digest(), apply(machine, [entry])]);
         assert.deepEqual(structuredClone(during), then, untrue(machine, 'the digest includes a later command'));
       }
     },
