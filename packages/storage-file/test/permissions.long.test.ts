@@ -22,7 +22,7 @@ function openWith(...allowed: string[]): string {
 
 test('locks the directory without the permission to run child processes', (context) => {
   if (process.platform !== 'linux') context.skip('only Linux uses the flock command');
-  expect(openWith('--allow-fs-write=*')).not.toMatch(/^warn|cannot/m);
+  expect(openWith('--allow-fs-write=*')).toMatch(/^(warn cannot start the I\/O thread.*\n)?$/);
 });
 
 test('names a permission that it cannot work without', () => {

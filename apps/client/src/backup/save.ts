@@ -13,6 +13,7 @@ interface SaveContext {
   interrupted?(): AbortSignal;
   stdout(output: Uint8Array): void | Promise<void>;
   note(text: string): void;
+  warn(text: string): void;
   progress?(line: string): void;
 }
 
@@ -21,7 +22,7 @@ export async function writeBackup(
   { file, stale }: Extract<Request, { command: 'backup' }>,
   client: KvClient,
   options: CommonOptions,
-  { interrupted, progress, stdout, note }: SaveContext,
+  { interrupted, progress, stdout, note, warn }: SaveContext,
 ): Promise<Result> {
   await checkTarget(file);
   let [bytes, totalBytes] = [0, 0];
@@ -39,7 +40,7 @@ export async function writeBackup(
   );
   try {
     if (file !== '-') {
-      const { keptFile } = await saveBackup(client, file, { ...backupOptions, logger: (_level, text) => note(text) });
+      const { keptFile } = await saveBackup(client, file, { ...backupOptions, logger: (_level, text) => warn(text) });
       return result(options, `saved ${bytes} bytes to ${file}\n`, { file, bytes, keptFile });
     }
     for await (const chunk of client.backup(backupOptions)) await stdout(chunk);
