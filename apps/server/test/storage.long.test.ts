@@ -202,7 +202,7 @@ describe('raft-server storage', () => {
     const directory = await stopped('recover', [1, 1, 2]);
     const dry = await tool('recover', '--data', directory, '--new-cluster-id', 'next');
     expect([dry.code, dry.lines.at(-1)]).toEqual([0, 'nothing was changed; add --apply to make these changes']);
-    expect(dry.lines).toContain('start this node with --cluster-id next --peers 1=h:1');
+    expect(dry.lines).toContain('start this node with --cluster-id next --peers 1=h:1,2=h:2,3=h:3');
     expect(dry.lines.join('\n')).toMatch(/entries 3 to 4 may never have been committed/);
     expect(dry.lines.join('\n')).toMatch(/IS LOST.*whose last entry has the highest term/);
     const [code, [output]] = await asJson('recover', '--data', directory, '--new-cluster-id', 'next', '--apply');

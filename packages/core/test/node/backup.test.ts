@@ -115,6 +115,15 @@ describe('a backup', () => {
 });
 
 describe('restoreFrom', () => {
+  test('names a listed node that only waits to join, and restores nothing', async () => {
+    const bytes = await backUp();
+    await wipe(ids, (id) => (id === '1' ? { bootstrap: undefined } : from(bytes)));
+    await cluster.clock.advance(5000);
+    expect(nodeOf('2').status().lastIndex).toBe(0);
+    const messages = cluster.member('2').log.map(({ message }) => message);
+    expect(messages).toContainEqual(expect.stringContaining('with joining nodes: 1 (127.0.0.1:7001)'));
+  });
+
   test('starts a new history, which a restart or a lost disk does not undo', async () => {
     const bytes = await backUp();
     const old = nodeOf('1').status();

@@ -72,7 +72,7 @@ describe.each(clusterKinds)('a cluster that two of three founders have formed, w
     await formWithout3();
     await stop('1');
     await start('2', joining, 'empty');
-    await start('3');
+    await start('3', { isNew: true });
     await cluster.clock.advance(SIX_MINUTES);
     expect(cluster.member('3').node.status().lastIndex).toBe(0);
     await start('1');
@@ -93,6 +93,26 @@ it.each([false, true])('two emptied founders wait for the third, which has the d
   await cluster.clock.advance(10_000);
   expect(['1', '2'].map((id) => cluster.member(id).node.status().lastIndex)).toEqual([0, 0]);
   expect(logOf('1')).toContain('node 3 (127.0.0.1:7003) already belongs to one');
+});
+
+it('a founder that missed the formation does not repeat it when the first founder returns as a joining node', async () => {
+  cluster = testCluster({ storage: newDisk, options: { ...defaults, bootstrapFromClock: true } });
+  for (const id of ['2', '3']) await start(id);
+  await cluster.clock.advance(2000);
+  // Node 2 has heard that node 3 is empty. From now on, it gets only the polls of node 1.
+  const heal = cluster.network.block(
+    (message) => message.to === '2' && !(message.from === '1' && message.type === 'requestVote' && message.term === 1),
+  );
+  await start('1');
+  await write('3', 'first');
+  await stop('1', '3');
+  heal();
+  await start('1', joining, 'empty');
+  await cluster.clock.advance(10_000);
+  expect(cluster.member('2').node.status().lastIndex).toBe(0);
+  await start('3');
+  await cluster.clock.advance(10_000);
+  expect(commandsOf('2')).toEqual(['first']);
 });
 
 it('a founder with a new disk ignores late responses to the polls of its lost disk', async () => {
