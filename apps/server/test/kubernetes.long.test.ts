@@ -37,6 +37,10 @@ beforeAll(async () => {
     const script = `#!/bin/sh\nexec "${process.execPath}" "${join(root, 'apps', app, 'dist/main.js')}" "$@"\n`;
     writeFileSync(join(directory, 'bin', `raft-${app}`), script, { mode: 0o755 });
   }
+  // A line that this file does not recognize must never reach a real Kubernetes cluster.
+  writeFileSync(join(directory, 'bin/kubectl'), '#!/bin/sh\necho "not simulated: kubectl $*" >&2\nexit 1\n', {
+    mode: 0o755,
+  });
 });
 
 afterAll(async () => {
@@ -84,8 +88,8 @@ async function succeed(program: RunningProgram): Promise<string> {
   return stdout;
 }
 
-const admin = async (command: string): Promise<string> =>
-  succeed(startContainer('admin.yaml', 'raft-admin', ['sh', '-c', `exec ${command}`]));
+const admin = async (command: string, settings = ''): Promise<string> =>
+  succeed(startContainer('admin.yaml', 'raft-admin', ['sh', '-c', `${settings}exec ${command}`]));
 
 async function get(pod: string, path: string): Promise<Response> {
   const token = readFileSync(join(directory, 'secrets/admin.token'), 'utf8').trim();
@@ -119,13 +123,13 @@ async function scale(count: number): Promise<void> {
 
 const deleteClaim = (claim: string): void => rmSync(join(directory, claim), { recursive: true });
 
-async function kubectl(args: readonly string[]): Promise<unknown> {
+async function kubectl(args: readonly string[], settings: string): Promise<unknown> {
   const is = (start: string): boolean => args.join(' ').startsWith(start);
   const last = args.at(-1) ?? '';
   if (is('apply -k .')) return scale(replicas);
   if (is('scale statefulset raft --replicas')) return scale(Number(last));
   if (is('rollout status')) return waitUntilReady(pods.keys());
-  if (is('exec deploy/raft-admin --')) return admin(args.slice(3).join(' '));
+  if (is('exec deploy/raft-admin --')) return admin(args.slice(3).join(' '), settings);
   if (is('exec -i deploy/raft-admin --')) return admin(args.slice(4).join(' '));
   if (is('cp')) return cpSync(join(directory, args[1]!), join(directory, `data-${last.replace(':/data', '')}`));
   if (is('exec raft-')) return succeed(startContainer('stateful-set.yaml', args[1]!, args.slice(3)));
@@ -164,8 +168,10 @@ async function follow(heading: string, block = 0, edit = (text: string): string 
   for (const line of edit(text)
     .replaceAll(/ #.*/g, '')
     .split(/\n| && /)) {
-    const [program, ...args] = line.split(' ');
-    if (program === 'kubectl') await kubectl(args);
+    // The redirection that these shell settings protect runs in the simulated `kubectl exec`, so they move there.
+    const [, settings = '', command = line] = /^\((.*; )(kubectl exec .*)\)$/.exec(line) ?? [];
+    const [program, ...args] = command.split(' ');
+    if (program === 'kubectl') await kubectl(args, settings);
     else if (program === 'openssl') writeFileSync(join(directory, args.at(-1) ?? ''), randomBytes(32).toString('hex'));
     else if (program !== 'cd') await succeed(spawn(['sh', '-c', line]));
   }
