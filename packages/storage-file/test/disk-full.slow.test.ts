@@ -179,6 +179,25 @@ describe('storage-file: full disk', () => {
     await again.close();
   });
 
+  test('a commit index of 0 that is stored on a full disk replaces the one in the log', async () => {
+    const disk = new SimulatedDisk(seededRandom(4));
+    const make = (): Storage =>
+      fileStorage({ directory: '/data', segmentBytes: 128 * KiB, fileSystem: disk.fileSystem() });
+    disk.capacity = 200 * KiB;
+    const storage = make();
+    await storage.open(identity);
+    const hardState = { ...vote(7), commitIndex: 1 };
+    await storage.append({ hardState, entries: [entry(1, 7)] });
+    await assert.rejects(storage.append({ entries: [{ ...entry(2, 7), data: new Uint8Array(300 * KiB) }] }));
+    // Use up the space that is left in the segment.
+    for (let n = 0; n < 4000; n++) await storage.append({ hardState, entries: [] });
+    await storage.append({ hardState: vote(7), entries: [] });
+    await storage.close();
+    const again = make();
+    assert.deepEqual((await again.open(identity)).hardState, vote(7));
+    await again.close();
+  });
+
   test('a vote stored in the superblock survives the loss of either slot', async () => {
     for (const slot of [0, 1]) {
       const disk = new SimulatedDisk(seededRandom(4));

@@ -90,12 +90,14 @@ export class LogState extends LogBounds {
  */
 export function restoredHardState({ hardState, lastIndex }: LogState, superblock: HardState | undefined): HardState {
   if (superblock === undefined) return hardState;
-  // A node resets its commit index to 0 while it restores an on-disk state, and must find that after a crash.
-  const commitIndex = hardState.commitIndex === 0 ? 0 : Math.min(superblock.commitIndex, lastIndex);
-  return laterHardState(hardState, { ...superblock, commitIndex });
+  const later = laterHardState(hardState, { ...superblock, commitIndex: Math.min(superblock.commitIndex, lastIndex) });
+  // A node resets its commit index to 0 while it restores an on-disk state, and must find that after a crash. Within one
+  // term, either record may be the newer one, and 0 is always safe.
+  const isReset = [hardState, superblock].some(({ term, commitIndex }) => term === later.term && commitIndex === 0);
+  return isReset ? { ...later, commitIndex: 0 } : later;
 }
 
-/** Terms and commit indexes never decrease, and a vote is never changed within its term. */
+/** Terms never decrease, and a vote is never changed within its term. */
 function laterHardState(a: HardState, b: HardState): HardState {
   const { term, votedFor } = a.term > b.term || (a.term === b.term && a.votedFor !== undefined) ? a : b;
   const state = { term, votedFor, commitIndex: Math.max(a.commitIndex, b.commitIndex) };
