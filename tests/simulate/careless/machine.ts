@@ -195,7 +195,9 @@ export function createMachine(shape: Shape, environment: Environment): Machine {
       text = lines.pop()!;
       for (const record of lines.map((line): unknown => JSON.parse(line))) {
         isComplete = !Array.isArray(record);
-        if (isComplete) Object.assign(state.totals, record);
+        // The name of a field may be corrupt, and the next restore would not remove it.
+        const { count, checksum } = record as Totals;
+        if (isComplete) Object.assign(state.totals, { count, checksum });
         else state.keys.push(...(record as string[]));
         await wait('restore');
       }
