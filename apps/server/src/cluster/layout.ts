@@ -36,8 +36,13 @@ export async function retireSoleFounder(options: ClusterOptions): Promise<boolea
   const { openStorage } = await import('../storage/open.js');
   // This fails if the directory is new, or has a problem that the node will report.
   const inspector = await openStorage(directory, { storage: undefined, groupId: undefined }).catch(() => undefined);
-  const found = await inspector?.verify().finally(() => inspector.close());
-  if (!found?.groups.some(({ lastIndex, snapshot }) => lastIndex > 0 || snapshot !== undefined)) return false;
+  if (inspector === undefined) return false;
+  try {
+    const { groups } = await inspector.verify();
+    if (!groups.some(({ lastIndex, snapshot }) => lastIndex > 0 || snapshot !== undefined)) return false;
+  } finally {
+    await inspector.close();
+  }
   // The mark makes a founder refuse `--join`.
   await rm(join(directory, markName), { force: true });
   return true;
