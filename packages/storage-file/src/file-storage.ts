@@ -170,6 +170,7 @@ class FileStorage implements Storage {
       },
       mark: (place) => store.mark(place),
       saveHardState: (hardState) => store.update({ hardState }),
+      savedHardState: () => store.superblock.hardState,
     });
     const { state, index } = writer;
     try {

@@ -16,6 +16,7 @@ export async function writeLog(options: LogOptions, batch: LogBatch): Promise<Lo
     failure: new FailStop(() => undefined),
     segmentStarted: () => undefined,
     mark: () => Promise.resolve(),
+    savedHardState: () => undefined,
     saveHardState: () =>
       Promise.reject(
         new Error('cannot save the hard state separately: an offline repair or recovery must write it to the log'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { RaftError } from '@raft/core';
-import type { Storage } from '@raft/core';
+import type { LogBatch, Storage } from '@raft/core';
 import { Content } from '../simulator/shared/content.js';
 import { assertHolds, assertHoldsOneOf } from './model.js';
 import { readAll } from './stored-snapshot.js';
@@ -112,6 +112,26 @@ export const fullDiskCases: readonly StorageCase[] = [
       }
       const again = await reopened(world, storage);
       await assertHolds(again.storage, again.restored, model);
+    },
+  },
+  {
+    name: 'a commit index that is reset to 0 on a full disk lasts until the next one',
+    needs: 'fullDisk',
+    async run(world) {
+      const { storage, model } = await started(world);
+      const committing = (commitIndex: number): LogBatch =>
+        batch([], { hardState: { term: 1, votedFor: 'n1', commitIndex } });
+      for (const each of [batch(commands(1, 3, 1)), committing(2)]) {
+        await storage.append(each);
+        model.append(each);
+      }
+      await appendUntilFull(world, storage, model);
+      await storage.append(committing(0)).then(() => model.append(committing(0)), assertFull);
+      const again = await reopened(world, storage);
+      await assertHolds(again.storage, again.restored, model);
+      await world.free?.();
+      await again.storage.append(committing(3));
+      assert.equal((await reopened(world, again.storage)).restored.hardState.commitIndex, 3);
     },
   },
   {

@@ -24,6 +24,20 @@ export const hardStateCases: readonly StorageCase[] = [
     },
   },
   {
+    name: 'the last commit index is restored, even if an earlier one was higher',
+    async run(world) {
+      let { storage } = await opened(world);
+      await storage.append(batch(commands(1, 4, 1), { hardState: { term: 1, votedFor: 'n1', commitIndex: 3 } }));
+      for (const commitIndex of [0, 4]) {
+        const hardState = { term: 1, votedFor: 'n1', commitIndex };
+        await storage.append(batch([], { hardState }));
+        const again = await reopened(world, storage);
+        assert.deepEqual(again.restored.hardState, hardState);
+        storage = again.storage;
+      }
+    },
+  },
+  {
     name: 'an invalid batch changes neither log nor hard state',
     async run(world) {
       const { storage } = await opened(world);

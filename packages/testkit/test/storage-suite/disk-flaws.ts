@@ -115,7 +115,7 @@ export const diskFlaws: readonly DiskFlaw[] = [
   },
   {
     name: 'drops votes while the disk is full',
-    breaks: ['a vote on a full disk'],
+    breaks: ['a commit index that is reset', 'a vote on a full disk'],
     wrap: (storage, isFull) =>
       over(storage, {
         append: async (batch) => (isFull() && batch.entries.length === 0 ? undefined : storage.append(batch)),

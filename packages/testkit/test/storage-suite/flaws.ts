@@ -157,6 +157,15 @@ export const flaws: readonly Flaw[] = [
     }),
   ),
   {
+    name: 'ignores a commit index of 0',
+    breaks: ['the last commit index'],
+    wrap: (storage) =>
+      over(storage, {
+        append: async (batch) =>
+          batch.hardState?.commitIndex === 0 && batch.entries.length === 0 ? undefined : storage.append(batch),
+      }),
+  },
+  {
     name: 'keeps the first hard state',
     breaks: [
       'the latest hard state',

@@ -10,6 +10,7 @@ import type { MachineTraits } from './traits.js';
 
 /** After a shorter wait, a timer would cost subscriptions more than it would gain for commands. */
 const MIN_REST_MS = 2;
+const MAX_LATE_MS = 20;
 
 const resolved = Promise.resolve();
 
@@ -26,7 +27,9 @@ export interface Hold extends Pause {
 interface Wait {
   readonly ended: Promise<void>;
   readonly end: () => void;
-  readonly timer: Timer;
+  timer?: Timer;
+  /** When the wait began, or the last query finished. */
+  progressAt: number;
 }
 
 /**
@@ -128,7 +131,9 @@ export class Readers {
   }
 
   #ended(call: Promise<unknown>): void {
-    if (this.#calls.delete(call) && this.#calls.size === 0) this.#endWait();
+    if (!this.#calls.delete(call) || this.#wait === undefined) return;
+    if (this.#calls.size === 0) this.#endWait();
+    else this.#wait.progressAt = this.clock.now();
   }
 
   digest<T>(compute: () => T | Promise<T>): T | Promise<T> {
@@ -172,17 +177,32 @@ export class Readers {
     return this.#settled().then(() => new Promise((resolve) => this.clock.defer(resolve)));
   }
 
-  /** Resolves once no query is pending. One that outlasts the limit is abandoned, because it may never end. */
+  /** Resolves once no query is pending. */
   #settled(): Promise<void> {
     if (this.#calls.size === 0) return resolved;
     if (this.#wait !== undefined) return this.#wait.ended;
     let end!: () => void;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const since = this.clock.now();
-    const timer = this.clock.setTimer(since + this.limitMs(), () => this.#abandonQueries(this.#slowQueryError()));
-    this.#wait = { ended, end, timer };
+    this.#limit((this.#wait = { ended, end, progressAt: since }), true);
     void ended.then(() => this.clock.now() - since >= MIN_REST_MS && this.onWaited(this.clock.now() - since));
     return ended;
+  }
+
+  /**
+   * Abandons the queries once none has finished within the limit, because they may never end. Quick queries that queue for
+   * one connection therefore all finish. A late timer means that the process has stalled, which excuses them once.
+   */
+  #limit(wait: Wait, mayExcuse: boolean): void {
+    const { progressAt } = wait;
+    const deadline = progressAt + this.limitMs();
+    wait.timer = this.clock.setTimer(deadline, () => {
+      const now = this.clock.now();
+      const isExcused = mayExcuse && now - deadline > MAX_LATE_MS;
+      if (isExcused) wait.progressAt = now;
+      if (wait.progressAt === progressAt) this.#abandonQueries(this.#slowQueryError());
+      else this.#limit(wait, mayExcuse && !isExcused);
+    });
   }
 
   /** A client would retry a `TimeoutError`, and stall one member after another. */
@@ -206,7 +226,7 @@ export class Readers {
   }
 
   #endWait(): void {
-    this.#wait?.timer.cancel();
+    this.#wait?.timer?.cancel();
     this.#wait?.end();
     this.#wait = undefined;
   }

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { virtualClock } from '../../../../../tests/support/virtual-clock.js';
+import { Readers } from '../../../src/node/machine/readers.js';
 import { watch } from '../support/outcome.js';
 import { applySlowly, bank, gate, LIMIT_MS, startBank } from './support.js';
 import type { Accounts, Bank, Started } from './support.js';
@@ -89,6 +91,28 @@ test('a query that keeps a batch waiting for the election timeout fails, and the
   await clock.advance(1);
   expect([read.end, write.end]).toEqual(['RAFT_INVALID_ARGUMENT', 'done']);
   expect(String(read.error)).toContain('hasIsolatedReads');
+});
+
+test('quick queries that queue for one connection all finish, however long a batch waits for them', async () => {
+  let connection: Promise<unknown> = Promise.resolve();
+  const t: Started = await startBank({ query: () => (connection = connection.then(() => t.sleep(LIMIT_MS / 4))) });
+  const reads = Array.from({ length: 10 }, () => t.node.read('all', local));
+  await t.run(Promise.all([...reads, t.node.propose(1)]));
+  expect(await Promise.all(reads)).toHaveLength(10);
+});
+
+test('a stall of the process excuses a query once', async () => {
+  const clock = virtualClock();
+  const readers = new Readers({}, {} as never);
+  // Every timer fires late.
+  readers.clock = { ...clock, now: () => clock.now(), setTimer: (at, task) => clock.setTimer(at + 100, task) };
+  readers.limitMs = () => LIMIT_MS;
+  const read = watch(readers.query(new Promise(() => {})) as Promise<unknown>);
+  void readers.beforeRestore();
+  await clock.advance(2 * (LIMIT_MS + 100) - 1);
+  expect(read.end).toBe('hanging');
+  await clock.advance(1);
+  expect(read.end).toBe('RAFT_INVALID_ARGUMENT');
 });
 
 test('a query holds up no command once its read has timed out', async () => {
