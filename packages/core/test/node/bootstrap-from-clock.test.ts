@@ -70,6 +70,15 @@ describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
     expect(await write('1', '2', '3')).toBe(isVersioned ? 5 : 3);
   });
 
+  test('the first founder names a node whose list omits it', async () => {
+    create(['1', '2', '3']);
+    await cluster.recreate('3', { bootstrap: { 2: '127.0.0.1:7002', 3: '127.0.0.1:7003', 4: '127.0.0.1:7004' } });
+    await start('1', '2');
+    await cluster.member('3').node.start();
+    await cluster.clock.advance(10_000);
+    expect(cluster.member('1').log.at(-1)!.message).toMatch(/no request to form it from 3 .*the same list/);
+  });
+
   test.each(['1', '3'])('with isNew, a majority bootstraps without node %s, which joins later', async (late) => {
     const ids = ['1', '2', '3'];
     const early = ids.filter((id) => id !== late);
