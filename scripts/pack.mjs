@@ -6,6 +6,8 @@ import { packages, packAll, tarballName } from './packages.mjs';
 
 const folder = resolve(process.argv.slice(2).find((argument) => argument !== '--') ?? 'packed');
 
+// See `sharePeers` in .pnpmfile.cjs.
+process.env['RAFT_PACK_FILES'] = 'true';
 const manifests = packages.map(({ manifest }) => pnpmfile.hooks.beforePacking(manifest));
 /** @param {import('./packages.mjs').Manifest} manifest */
 const tarballOf = (manifest) => join(folder, tarballName(manifest));

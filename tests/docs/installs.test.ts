@@ -1,6 +1,7 @@
 // npm asks the registry for any dependency whose tarball an install leaves out, and the project does not own its names there.
 import { posix } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import pnpmfile from '../../.pnpmfile.cjs';
 import { packages, tarballName } from '../../scripts/packages.mjs';
 import { read, repositoryFiles } from '../repo/files.js';
 
@@ -68,3 +69,14 @@ it.each(['README.md', 'README.zh-CN.md'])(
     }
   },
 );
+
+it('a packed file has its siblings as peers, because npm queries the registry for a regular dependency', () => {
+  const siblings = () =>
+    packages
+      .flatMap(({ manifest }) => Object.keys(pnpmfile.hooks.beforePacking(manifest).dependencies ?? {}))
+      .filter((name) => manifests.has(name));
+  expect(siblings()).toContain('@raft/proto');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('RAFT_PACK_FILES', 'true');
+  expect(siblings()).toEqual([]);
+});
