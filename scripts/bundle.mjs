@@ -61,6 +61,13 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
             /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|observe\/heap|monitor\/src\/(host|readiness))\.ts$/,
           ),
         },
+        // The server checks its addresses at startup, and the transports, which load on demand, use the same modules.
+        {
+          name: 'addresses',
+          test: matches(
+            /\/(net\/src\/(link\/(address|lookup|resolver|resolver-config|route)|discovery\/(discovery|own-address|records|source))|core\/src\/util\/suggestion)\.ts$/,
+          ),
+        },
         // The client's backup and bench commands load on demand, and share many small modules with the other commands.
         { name: 'cli', test: matches(/\/apps\/client\/src\/cli\.ts$/) },
       ],

@@ -42,7 +42,8 @@ export function createTransport(
     advertise,
     onCall,
     clusterToken: clusterTokens && { tokens: clusterTokens, optional: insecure },
-    insecure,
+    // `checkCredentials` has already warned of optional TLS.
+    insecure: insecure || tls?.optional === true,
     isValidToken: tokens && ((token) => tokens(token) !== undefined),
     logger,
     ...(tls !== undefined && { tls: adaptTls(tls) }),

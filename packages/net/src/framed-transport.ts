@@ -56,8 +56,8 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
     );
     super(options, dialer.limits, dialPeer);
     this.dialer = dialer;
-    this.exposure = new Exposure(options, dialer.tls?.requiresCertificate === true);
-    this.exposure.checkPeers(Boolean(options.clusterToken));
+    this.exposure = new Exposure(options, dialer.tls, this.logger);
+    this.exposure.checkPeers(options.clusterToken);
     this.#handler = options.onCall;
     this.#loopbackName = new LoopbackName(options.nodeId, dialer.clock, this.logger);
     this.#copyCheck = new CopyCheck({

@@ -39,7 +39,7 @@ export {
 export type { CertificateList, Chain, Link } from './security/certificate-chain.js';
 export { ExpiryWarning, firstToExpire } from './security/certificate-expiry.js';
 export { readUsages } from './security/certificate-usages.js';
-export { describeOpenPort, isLocalOnly } from './security/exposure.js';
+export { describeOpenPort, isLocalOnly, warnOfRollout } from './security/exposure.js';
 export { parseRevocationLists } from './security/revocation.js';
 export { validateCertificate } from './security/tls.js';
 export { minTlsVersion, TlsIdentity } from './security/tls-identity.js';

@@ -16,11 +16,13 @@ interface StoredBackup {
 
 /**
  * Renames `file` unless `next` may replace it, and resolves with the new name. A cluster that has lost its data starts
- * again with another UUID, and its first backup would otherwise destroy the last copy of that data.
+ * again with another UUID, or at an earlier index, and its first backup would otherwise destroy the last copy of that data.
  */
 export async function keepOtherBackup(file: string, next: BackupInfo): Promise<string | undefined> {
   const stored = await identify(file);
-  if (stored === undefined || (stored.index !== undefined && stored.clusterUuid === next.clusterUuid)) return undefined;
+  if (stored === undefined) return undefined;
+  if (stored.index !== undefined && stored.index <= next.index && stored.clusterUuid === next.clusterUuid)
+    return undefined;
   let kept = `${file}.${encodeURIComponent(stored.clusterUuid ?? 'unknown')}`;
   // If two clusters take turns, each keeps its latest backup. Any other file with that name stays.
   const occupant = await identify(kept);

@@ -10,13 +10,13 @@ export interface SaveBackupOptions extends BackupOptions {
 }
 
 export interface SavedBackup extends BackupInfo {
-  /** The new name of the previous file, if that was a backup of another cluster. */
+  /** The new name of the previous file, if that was a backup of another cluster or of a later state. */
   readonly keptFile?: string;
 }
 
 /**
  * Saves a backup of a node, a client or `cluster.kv`. The file is replaced only after the backup is complete, verified
- * and on disk, and only its owner can read it. A backup of another cluster is never replaced, but renamed to `FILE.UUID`.
+ * and on disk, and only its owner can read it. A backup of another cluster or of a later state is never replaced, but renamed to `FILE.UUID`.
  * Rejects with the errors of `backup()` and of `node:fs`.
  */
 export async function saveBackup(
@@ -48,7 +48,7 @@ export async function saveBackup(
     const info = check.describe();
     const keptFile = await keepOtherBackup(file, info);
     if (keptFile !== undefined) {
-      const message = `renamed the previous ${file} to ${keptFile}, because it is not a backup of this cluster (${info.clusterUuid}); if the cluster has lost its data, restore that file`;
+      const message = `renamed the previous ${file} to ${keptFile}, because it is not an earlier backup of this cluster (${info.clusterUuid}, index ${info.index}); if the cluster has lost its data, restore that file`;
       guardLogger(options?.logger)('warn', message, { event: 'backup_kept', path: keptFile });
     }
     await retryWhileBusy(() => rename(partial, file));

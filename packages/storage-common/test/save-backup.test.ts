@@ -46,6 +46,13 @@ test('keeps the backup of another cluster, and reports its new name once', async
   ]);
 });
 
+test('keeps a later backup of the same cluster, which a reverted or stale member lacks', async () => {
+  await save('a', 9);
+  expect(await save('a', 5)).toMatchObject({ keptFile: `${file}.a` });
+  expect(await save('a', 5)).not.toHaveProperty('keptFile');
+  expect(files()).toEqual({ nightly: 'a 5', 'nightly.a': 'a 9' });
+});
+
 test('replaces a backup of the same cluster, an empty file and a truncated backup', async () => {
   writeFileSync(file, '');
   await save('a', 1);

@@ -37,7 +37,15 @@ afterEach(async () => {
   await stopAll();
 });
 
-async function start(storage: Storage, { id = '1', clusterId = 'first', joins = false } = {}): Promise<Node> {
+async function start(
+  storage: Storage,
+  {
+    id = '1',
+    clusterId = 'first',
+    joins = false,
+    voters = [id],
+  }: { id?: string; clusterId?: string; joins?: boolean; voters?: string[] } = {},
+): Promise<Node> {
   const transport = network.transport({
     nodeId: id,
     onCall: (call) =>
@@ -51,7 +59,7 @@ async function start(storage: Storage, { id = '1', clusterId = 'first', joins = 
     stateMachine: new KvStateMachine(),
     heartbeatIntervalMs: 20,
     electionTimeoutMs: joins ? { min: 1000, max: 2000 } : { min: 100, max: 150 },
-    ...(joins ? {} : { bootstrap: { [id]: id } }),
+    ...(joins ? {} : { bootstrap: Object.fromEntries(voters.map((each) => [each, each])) }),
   });
   const serve = kvService(node);
   running.set(id, async () => {
@@ -389,7 +397,7 @@ describe.for(backends)('a restore of $name from a backup', ({ open, inspect }) =
     await startLive();
     const { revision } = await connect().set('a', '1');
     await backUp();
-    await start(await recover('once', members('1', '2')), { clusterId: 'restored' });
+    await start(await recover('once', members('1', '2')), { clusterId: 'restored', voters: ['1', '2'] });
     await start(memoryStorage(), { id: '2', clusterId: 'restored', joins: true });
     const written = await connect('current', ['1', '2']).set('b', '1');
     const second = connect('older', ['2']);

@@ -12,6 +12,7 @@ import type { GrpcTransportOptions } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { makeToken, tokenLine } from '../../../apps/server/src/auth/tokens.js';
+import { makeAuthority } from '../../support/certificates.js';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
 import { startNode as startServer } from '../support/node.js';
@@ -22,6 +23,8 @@ const secret = 'the secret of this cluster';
 const clusterToken = { tokens: [secret] };
 const tokens: KvTokens = (token) => (token === 'valid' ? { name: 'app', role: 'write' } : undefined);
 const withTokens = (node: KvNode): CallHandler => kvService(node, { tokens });
+const tls = makeAuthority('ours').issue('1');
+const optionalTls = { ...tls, optional: true };
 const custom = (): CallHandler => (call) => call.fail('no');
 
 async function start(
@@ -30,6 +33,7 @@ async function start(
   service?: (node: KvNode) => CallHandler,
 ) {
   const port = await freeBasePort();
+  const warnings: string[] = [];
   const node = await startNode({
     id: '1',
     bootstrap: { 1: `${host}:${port}` },
@@ -37,10 +41,10 @@ async function start(
     stateMachine: new KvStateMachine(),
     transport: (given) => transport({ ...given, ...options }),
     service,
-    logger() {},
+    logger: (_level, message, fields) => void (fields?.event === 'unprotected_port' && warnings.push(message)),
   });
   onTestFinished(() => node.stop());
-  return { node, address: `127.0.0.1:${port}` };
+  return { node, warnings, address: `127.0.0.1:${port}` };
 }
 
 test('only a literal loopback address is local', () => {
@@ -74,6 +78,27 @@ describe.each([
     await expect(start(transport, options, service)).resolves.toBeDefined();
   });
 
+  test.each<[string, object, typeof withTokens, RegExp[]]>([
+    [
+      'an optional token',
+      { clusterToken: { ...clusterToken, optional: true } },
+      withTokens,
+      [/clusterToken\.optional/],
+    ],
+    ['optional TLS', { tls: optionalTls }, kvService, [/as a peer.*remove tls\.optional/]],
+    [
+      'optional TLS and no client tokens',
+      { tls: optionalTls, clusterToken },
+      kvService,
+      [/as a client.*tls\.optional/],
+    ],
+    ['optional TLS and both tokens', { tls: optionalTls, clusterToken }, withTokens, []],
+    ['required TLS', { tls, clusterToken: { ...clusterToken, optional: true } }, kvService, []],
+  ])('warns only if the port is open, with %s', async (_, options, service, expected) => {
+    const { warnings } = await start(transport, options, service);
+    expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+  });
+
   test.each([false, true])('serves only clients with a token (insecure: %s)', async (insecure) => {
     const { address } = await start(transport, { clusterToken, insecure }, withTokens);
     const read = async (token?: string): Promise<unknown> => {
@@ -98,6 +123,12 @@ describe('serveEtcd', () => {
     await expect(serveEtcd(node, { listen })).rejects.toThrow('set tokens or tls');
     for (const options of [{ listen: '127.0.0.1:0' }, { listen, insecure: true }, { listen, tokens }])
       await (await serveEtcd(node, options)).close();
+  });
+
+  test('warns of optional TLS without tokens', async () => {
+    const { node, warnings } = await start(tcpTransport, { clusterToken });
+    await (await serveEtcd(node, { listen: `${host}:0`, tls: optionalTls })).close();
+    expect(warnings).toEqual([expect.stringContaining('remove tls.optional')]);
   });
 
   test("does not bypass the tokens of the node's service, even on loopback", async () => {

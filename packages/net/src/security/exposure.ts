@@ -1,7 +1,9 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { Address, CallHandler } from '@raft/core';
+import type { Address, CallHandler, Logger } from '@raft/core';
 import { checkOptional } from '@raft/core/internal';
 import type { TokenOptions } from '../server/unauthenticated.js';
+import type { ClusterToken } from './cluster-secret.js';
+import type { TlsIdentity } from './tls-identity.js';
 
 const loopback = /^(localhost|127(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}|\[::1\]):\d+$/i;
 
@@ -21,23 +23,37 @@ export function describeOpenPort(address: string, risk: string, remedy: string):
   );
 }
 
+/** A rollout needs optional credentials, so they only cause a warning. */
+export function warnOfRollout(logger: Logger, address: string, risk: string, options: string): void {
+  const message = `anyone who can reach ${address} can ${risk}; remove ${options} once the rollout is complete`;
+  logger('warn', message, { event: 'unprotected_port' });
+}
+
 /** Keeps a transport from opening its port to unauthenticated peers and clients on other machines. */
 export class Exposure {
   readonly #listen: Address;
   readonly #needsTokens: boolean;
   readonly #hasTokenCheck: boolean;
+  readonly #hasOptionalTls: boolean;
+  readonly #logger: Logger;
+  #hasWarned = false;
 
-  constructor(options: TokenOptions & { readonly listen: Address }, requiresCertificate: boolean) {
+  constructor(options: TokenOptions & { readonly listen: Address }, tls: TlsIdentity | undefined, logger: Logger) {
     checkOptional('insecure', options.insecure, 'boolean');
     this.#listen = options.listen;
+    this.#logger = logger;
+    this.#hasOptionalTls = tls?.requiresCertificate === true && tls.isOptional;
+    const requiresCertificate = tls?.requiresCertificate === true && !tls.isOptional;
     this.#needsTokens = options.insecure !== true && !requiresCertificate && !isLocalOnly(options.listen);
     this.#hasTokenCheck = Boolean(options.isValidToken);
   }
 
   /** Throws {@link InvalidArgumentError} if anyone could connect as a peer. */
-  checkPeers(hasClusterToken: boolean): void {
-    if (!this.#needsTokens || hasClusterToken) return;
-    this.#refuse('connect as a peer and change all data', "set the transport's clusterToken or tls");
+  checkPeers(token: ClusterToken | undefined): void {
+    if (!this.#needsTokens || (token && token.optional !== true)) return;
+    const risk = 'connect as a peer and change all data';
+    if (token) this.#warn(risk, 'clusterToken.optional');
+    else this.#refuse(risk, "set the transport's clusterToken or tls");
   }
 
   /** Throws {@link InvalidArgumentError} if a call handler or a unary service would serve anyone. */
@@ -52,7 +68,13 @@ export class Exposure {
     );
   }
 
-  #refuse(risk: string, remedy: string): never {
-    throw new InvalidArgumentError(describeOpenPort(this.#listen, risk, remedy));
+  #refuse(risk: string, remedy: string): void {
+    if (!this.#hasOptionalTls) throw new InvalidArgumentError(describeOpenPort(this.#listen, risk, remedy));
+    this.#warn(risk, 'tls.optional');
+  }
+
+  #warn(risk: string, option: string): void {
+    if (!this.#hasWarned) warnOfRollout(this.#logger, this.#listen, risk, option);
+    this.#hasWarned = true;
   }
 }
