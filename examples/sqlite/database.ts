@@ -14,7 +14,7 @@ const SYNC_EVERY_BYTES = 4 * 2 ** 20;
 
 /** A replicated SQLite database. Each node has its own file. */
 export class Database extends Codecs implements StateMachine<Command, Outcome, Statement, Rows> {
-  /** Snapshots and digests each read in a transaction of their own. */
+  /** Snapshots and digests each read in a separate transaction. */
   readonly hasIsolatedSnapshots = true;
   readonly #path: string;
   readonly #scratchDirectory: string;

@@ -23,7 +23,7 @@ export interface OperatorProfile {
   readonly bootstrapFromClock?: boolean | undefined;
   /** How long after the others some founders start. Undefined: all start together. */
   readonly lateMs?: number | undefined;
-  /** How long members with data stay down after the run has emptied other disks. Undefined: it empties none at its end. */
+  /** How long members with data stays down after the run has emptied other disks. Undefined: it empties none at its end. */
   readonly absenceMs?: number | undefined;
   /** Set only by tests: a sole founder has `isNew`, so it adds voters without a restart that lists their addresses. */
   readonly isNew?: boolean;

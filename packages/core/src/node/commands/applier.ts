@@ -8,7 +8,7 @@ import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { isError } from '../../util/realms.js';
 import { ownBytesFor } from '../../util/reused-buffers.js';
-import { checkResults } from '../machine/checked-calls.js';
+import { checkResults } from './check-results.js';
 import type { IndexWaits } from './index-waits.js';
 import { commandOf } from '../sessions/entries.js';
 import { outcomesOf } from '../sessions/outcomes.js';

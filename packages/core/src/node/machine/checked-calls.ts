@@ -1,19 +1,13 @@
 import { InvalidArgumentError } from '../../errors.js';
-import { isThenable, onRejection } from '../../util/callbacks.js';
-import type { MachineTraits } from './traits.js';
 
-/** Throws unless `apply` has finished every command. Waiting would not help, because the commands have already overlapped. */
-export function checkResults(results: readonly unknown[], commands: number): void {
-  if (results.length !== commands)
-    throw new Error(`the state machine returned ${results.length} results for ${commands} commands`);
-  for (const result of results) {
-    if (!isThenable(result)) continue;
-    // This error replaces their rejections, which would otherwise end the process.
-    for (const each of results) onRejection(each, () => {});
-    throw new Error(
-      'apply returned a promise as the result of a command; make apply async, and await each command in a for loop (with Promise.all, the commands would still overlap)',
-    );
-  }
+/**
+ * Rejects chunks that are not bytes. A string, for example, could be stored with a mismatched checksum, making the
+ * snapshot impossible to restore.
+ */
+export function checkedChunk(chunk: unknown): Uint8Array {
+  if (ArrayBuffer.isView(chunk) && Reflect.get(chunk, 'BYTES_PER_ELEMENT') === 1) return chunk as Uint8Array;
+  const type = Object.prototype.toString.call(chunk).slice('[object '.length, -1);
+  throw new InvalidArgumentError(`the state machine's snapshot must yield Uint8Array chunks, not ${type}`);
 }
 
 /**
@@ -22,7 +16,7 @@ export function checkResults(results: readonly unknown[], commands: number): voi
  */
 export async function restoreWhole(
   chunks: AsyncIterable<Uint8Array>,
-  { hasStableChunks: isOwnFormat = false }: MachineTraits,
+  { hasStableChunks: isOwnFormat = false }: { readonly hasStableChunks?: boolean | undefined },
   restore: (chunks: AsyncIterable<Uint8Array>) => unknown,
 ): Promise<void> {
   const source = chunks[Symbol.asyncIterator]();

@@ -1,6 +1,6 @@
 import { systemClock } from '../../clock.js';
 import type { Clock } from '../../clock.js';
-import { checkedChunk } from '../snapshots/format/framing.js';
+import { checkedChunk } from './checked-calls.js';
 
 const SLICE_MS = 10;
 /** The largest chunk does not count, or a stream that has yielded its whole state at once could not reach its end. */
@@ -24,7 +24,7 @@ export function readAhead(
   let isRead = false;
   let isClosed = false;
 
-  // A slice starts in a timer of its own, so no caller can run a codec between a `yield` and the copy, and overwrite a
+  // A slice starts in a separate timer, so no caller can run a codec between a `yield` and the copy, and overwrite a
   // buffer that both use. A test may not advance its own clock while it waits for a snapshot.
   const isRealTime = clock === systemClock();
   const nextSlice = (): Promise<void> =>

@@ -6,7 +6,6 @@ import { isThenable } from '../../util/callbacks.js';
 import { copiedChunks } from '../../util/reused-buffers.js';
 import type { Pause } from '../commands/pause.js';
 import { readAhead } from './read-ahead.js';
-import type { MachineTraits } from './traits.js';
 
 /** After a shorter wait, a timer would cost subscriptions more than it would gain for commands. */
 const MIN_REST_MS = 2;
@@ -22,6 +21,15 @@ export interface Hold extends Pause {
   release(): void;
   /** Called when commands begin to wait. */
   onWait?: () => void;
+}
+
+/** The parts of `MachineTraits` that make a wait unnecessary. */
+interface ReadTraits {
+  readonly hasCheapCalls?: boolean | undefined;
+  readonly hasIsolatedDigest?: boolean | undefined;
+  readonly hasStableChunks?: boolean | undefined;
+  readonly isBuiltIn?: boolean | undefined;
+  readonly pause?: (() => Pause | undefined) | undefined;
 }
 
 interface Wait {
@@ -50,7 +58,7 @@ export class Readers {
   readonly #holdsResults: boolean;
   readonly #hasStableChunks: boolean;
   readonly #holds: Pause['holds'];
-  readonly #ownPause: MachineTraits['pause'];
+  readonly #ownPause: ReadTraits['pause'];
   readonly #callPause: Pause;
   readonly #resultPause: Pause;
   readonly #streams = new Set<Hold>();
@@ -65,7 +73,7 @@ export class Readers {
   /** `holds` tells whether an encoded command changes the state of `machine`. */
   constructor(
     machine: Pick<StateMachine, 'hasIsolatedReads' | 'hasIsolatedSnapshots'>,
-    traits: MachineTraits,
+    traits: ReadTraits,
     holds: Pause['holds'] = () => true,
   ) {
     this.excludesQueries = machine.hasIsolatedReads !== true;
