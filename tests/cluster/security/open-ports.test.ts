@@ -41,7 +41,7 @@ async function start(
     stateMachine: new KvStateMachine(),
     transport: (given) => transport({ ...given, ...options }),
     service,
-    logger: (_level, message, fields) => void (fields?.event === 'unprotected_port' && warnings.push(message)),
+    logger: (_level, message, fields) => void (fields?.['event'] === 'unprotected_port' && warnings.push(message)),
   });
   onTestFinished(() => node.stop());
   return { node, warnings, address: `127.0.0.1:${port}` };

@@ -58,7 +58,7 @@ function formatError(error: unknown, seen: unknown[]): string {
   const format = (): string => {
     if (!isError(error)) {
       const text = messageOf(error);
-      return text === undefined ? '[an object that is not an Error]' : shorten(String(text as string));
+      return text === undefined ? '[an object that is not an Error]' : shorten(String(text as string | number));
     }
     const { name, stack = '', code, cause, errors } = error as Error & { code?: unknown; errors?: unknown };
     const message = describeThrown(error);

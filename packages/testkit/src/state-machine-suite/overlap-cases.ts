@@ -25,7 +25,7 @@ const untrue = (machine: SuiteMachine, problem: string): string => {
 function conflicting(fixture: Fixture): Entry[] {
   const copies = fixture.entries;
   const pairs = fixture.entries.flatMap((entry, position) => [entry, copies[position]!]);
-  return [...pairs, ...[...fixture.entries].reverse()].map(({ command }, position) => ({
+  return [...pairs, ...fixture.entries.toReversed()].map(({ command }, position) => ({
     index: indexAt(position),
     term: 1,
     command,

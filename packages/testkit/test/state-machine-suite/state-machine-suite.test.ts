@@ -360,7 +360,7 @@ const broken: [what: string, caught: RegExp, create: () => Sum][] = [
       return {
         ...machine,
         hasIsolatedSnapshots: true,
-        codec: { ...machine.codec!, encode },
+        codec: { encode, decode: (bytes) => Buffer.from(bytes).toString() },
         async *snapshot() {
           yield encode(JSON.stringify(machine.numbers));
         },

@@ -124,7 +124,8 @@ function checkHardState(
   if (hardState.term < old.term) return 'the term goes back';
   if (hardState.term === old.term && old.votedFor !== undefined && hardState.votedFor !== old.votedFor)
     return 'the vote changes within a term';
-  if (hardState.commitIndex < old.commitIndex) return 'the commit index goes back';
+  // A node stores 0 while it restores an on-disk state.
+  if (hardState.commitIndex !== 0 && hardState.commitIndex < old.commitIndex) return 'the commit index goes back';
   // After a full disk, a node can store a vote between installing a snapshot and resetting its log.
   const isCovered = hardState.commitIndex <= Math.max(lastIndex, snapshot.index);
   return isCovered ? undefined : 'the commit index is past the log and the snapshot';

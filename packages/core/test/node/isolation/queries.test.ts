@@ -103,7 +103,7 @@ test('quick queries that queue for one connection all finish, however long a bat
 
 test('a stall of the process excuses a query once', async () => {
   const clock = virtualClock();
-  const readers = new Readers({}, {} as never);
+  const readers = new Readers({}, {});
   // Every timer fires late.
   readers.clock = { ...clock, now: () => clock.now(), setTimer: (at, task) => clock.setTimer(at + 100, task) };
   readers.limitMs = () => LIMIT_MS;

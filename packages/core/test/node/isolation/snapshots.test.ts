@@ -156,7 +156,7 @@ describe('a restore', () => {
     ['stops before the error', stopsEarly],
     ['fails before the error', (chunks) => stopsEarly(chunks).then(() => Promise.reject(new Error('bad record')))],
   ])('reports a corrupt snapshot although it %s', async (_, restore) => {
-    await expect(restoreWhole(corrupt(), { identity: {} }, restore!)).rejects.toBe(corruption);
+    await expect(restoreWhole(corrupt(), {}, restore!)).rejects.toBe(corruption);
   });
 
   describe('of an on-disk state', () => {
