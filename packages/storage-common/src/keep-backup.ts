@@ -24,6 +24,8 @@ export async function keepOtherBackup(file: string, next: BackupInfo): Promise<s
   if (stored.index !== undefined && stored.index <= next.index && stored.clusterUuid === next.clusterUuid)
     return undefined;
   let kept = `${file}.${encodeURIComponent(stored.clusterUuid ?? 'unknown')}`;
+  // After a revert, the cluster reuses its indexes, so a higher one no longer means that a backup contains this one.
+  if (stored.index !== undefined && stored.clusterUuid === next.clusterUuid) kept += `.${stored.index}`;
   // If two clusters take turns, each keeps its latest backup. Any other file with that name stays.
   const occupant = await identify(kept);
   if (occupant !== undefined && !succeeds(stored, occupant)) kept += `.${crypto.randomUUID().slice(0, 8)}`;

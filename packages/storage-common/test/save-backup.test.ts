@@ -48,9 +48,10 @@ test('keeps the backup of another cluster, and reports its new name once', async
 
 test('keeps a later backup of the same cluster, which a reverted or stale member lacks', async () => {
   await save('a', 9);
-  expect(await save('a', 5)).toMatchObject({ keptFile: `${file}.a` });
-  expect(await save('a', 5)).not.toHaveProperty('keptFile');
-  expect(files()).toEqual({ nightly: 'a 5', 'nightly.a': 'a 9' });
+  expect(await save('a', 5)).toMatchObject({ keptFile: `${file}.a.9` });
+  expect(await save('a', 12)).not.toHaveProperty('keptFile');
+  await save('a', 6);
+  expect(files()).toEqual({ nightly: 'a 6', 'nightly.a.9': 'a 9', 'nightly.a.12': 'a 12' });
 });
 
 test('replaces a backup of the same cluster, an empty file and a truncated backup', async () => {

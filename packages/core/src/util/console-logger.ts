@@ -57,8 +57,8 @@ function formatError(error: unknown, seen: unknown[]): string {
   seen.push(error);
   const format = (): string => {
     if (!isError(error)) {
-      const text = messageOf(error);
-      return text === undefined ? '[an object that is not an Error]' : shorten(String(text as string | number));
+      const text = messageOf(error) as string | number | undefined;
+      return text === undefined ? '[an object that is not an Error]' : shorten(String(text));
     }
     const { name, stack = '', code, cause, errors } = error as Error & { code?: unknown; errors?: unknown };
     const message = describeThrown(error);

@@ -10,6 +10,8 @@ import { readAhead } from './read-ahead.js';
 /** After a shorter wait, a timer would cost subscriptions more than it would gain for commands. */
 const MIN_REST_MS = 2;
 const MAX_LATE_MS = 20;
+/** With the defaults, a write that has waited this many limits can still finish before its timeout. */
+const MAX_LIMITS = 3;
 
 const resolved = Promise.resolve();
 
@@ -135,7 +137,7 @@ export class Readers {
   /** Stops waiting for a result of {@link query} that nobody will use. */
   abandon(call: Promise<unknown>, error: Error): void {
     this.#calls.get(call)?.(error);
-    this.#ended(call);
+    if (this.#calls.delete(call) && this.#calls.size === 0) this.#endWait();
   }
 
   #ended(call: Promise<unknown>): void {
@@ -192,34 +194,33 @@ export class Readers {
     let end!: () => void;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const since = this.clock.now();
-    this.#limit((this.#wait = { ended, end, progressAt: since }), true);
+    this.#limit((this.#wait = { ended, end, progressAt: since }), since, true);
     void ended.then(() => this.clock.now() - since >= MIN_REST_MS && this.onWaited(this.clock.now() - since));
     return ended;
   }
 
   /**
    * Abandons the queries once none has finished within the limit, because they may never end. Quick queries that queue for
-   * one connection therefore all finish. A late timer means that the process has stalled, which excuses them once.
+   * one connection get a few times as long. A late timer means that the process has stalled, which excuses them once.
    */
-  #limit(wait: Wait, mayExcuse: boolean): void {
-    const { progressAt } = wait;
-    const deadline = progressAt + this.limitMs();
+  #limit(wait: Wait, since: number, mayExcuse: boolean): void {
+    const deadlineOf = (): number => Math.min(wait.progressAt + this.limitMs(), since + MAX_LIMITS * this.limitMs());
+    const deadline = deadlineOf();
     wait.timer = this.clock.setTimer(deadline, () => {
       const now = this.clock.now();
-      const isExcused = mayExcuse && now - deadline > MAX_LATE_MS;
-      if (isExcused) wait.progressAt = now;
-      if (wait.progressAt === progressAt) this.#abandonQueries(this.#slowQueryError());
-      else this.#limit(wait, mayExcuse && !isExcused);
+      if (mayExcuse && now - deadline > MAX_LATE_MS) this.#limit(wait, (wait.progressAt = now), false);
+      else if (deadlineOf() > deadline) this.#limit(wait, since, mayExcuse);
+      else this.#abandonQueries(this.#slowQueryError(Math.round(deadline - since)));
     });
   }
 
   /** A client would retry a `TimeoutError`, and stall one member after another. */
-  #slowQueryError(): Error {
+  #slowQueryError(waitedMs: number): Error {
     const [waiter, remedy] = this.excludesQueries
       ? ['commands or a restore', 'make it faster, or set hasIsolatedReads if it uses a point-in-time view']
       : ['a restore', 'make it faster'];
     return new InvalidArgumentError(
-      `the state machine's query was abandoned, because it kept ${waiter} waiting for ${this.limitMs()} ms; ${remedy}; if it awaits its own node, call this.query instead`,
+      `the state machine's query was abandoned, because it kept ${waiter} waiting for ${waitedMs} ms; ${remedy}; if it awaits its own node, call this.query instead`,
     );
   }
 

@@ -93,12 +93,30 @@ test('a query that keeps a batch waiting for the election timeout fails, and the
   expect(String(read.error)).toContain('hasIsolatedReads');
 });
 
-test('quick queries that queue for one connection all finish, however long a batch waits for them', async () => {
+test('quick queries that queue for one connection may keep a batch waiting for longer than one query', async () => {
   let connection: Promise<unknown> = Promise.resolve();
   const t: Started = await startBank({ query: () => (connection = connection.then(() => t.sleep(LIMIT_MS / 4))) });
   const reads = Array.from({ length: 10 }, () => t.node.read('all', local));
   await t.run(Promise.all([...reads, t.node.propose(1)]));
   expect(await Promise.all(reads)).toHaveLength(10);
+});
+
+test('a batch waits at most three election timeouts for a queue of queries', async () => {
+  let connection: Promise<unknown> = Promise.resolve();
+  const t: Started = await startBank({ query: () => (connection = connection.then(() => t.sleep(LIMIT_MS / 4))) });
+  const reads = Array.from({ length: 30 }, () => watch(t.node.read('all', local)));
+  const write = watch(t.node.propose(1));
+  await t.clock.advance(3 * LIMIT_MS);
+  expect([reads[10]!.end, reads[29]!.end, write.end]).toEqual(['done', 'RAFT_INVALID_ARGUMENT', 'done']);
+  await t.run(connection);
+});
+
+test('a read that times out does not give the other queries more time', async () => {
+  const { clock, node } = await startBank({ query: () => new Promise(() => {}) });
+  const reads = [LIMIT_MS / 2, 10 * LIMIT_MS].map((timeoutMs) => node.read('all', { ...local, timeoutMs }));
+  const calls = [...reads, node.propose(1)].map(watch);
+  await clock.advance(LIMIT_MS);
+  expect(calls.map(({ end }) => end)).toEqual(['RAFT_TIMEOUT', 'RAFT_INVALID_ARGUMENT', 'done']);
 });
 
 test('a stall of the process excuses a query once', async () => {
