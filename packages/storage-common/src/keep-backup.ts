@@ -24,18 +24,11 @@ export async function keepOtherBackup(file: string, next: BackupInfo): Promise<s
   if (stored.index !== undefined && stored.index <= next.index && stored.clusterUuid === next.clusterUuid)
     return undefined;
   let kept = `${file}.${encodeURIComponent(stored.clusterUuid ?? 'unknown')}`;
-  // After a revert, the cluster reuses its indexes, so a higher one no longer means that a backup contains this one.
-  if (stored.index !== undefined && stored.clusterUuid === next.clusterUuid) kept += `.${stored.index}`;
-  // If two clusters take turns, each keeps its latest backup. Any other file with that name stays.
-  const occupant = await identify(kept);
-  if (occupant !== undefined && !succeeds(stored, occupant)) kept += `.${crypto.randomUUID().slice(0, 8)}`;
+  // Even a higher index does not mean that one backup contains another, because a reverted cluster reuses its indexes.
+  if ((await identify(kept)) !== undefined) kept += `.${crypto.randomUUID().slice(0, 8)}`;
   await retryWhileBusy(() => rename(file, kept));
   await syncName(kept);
   return kept;
-}
-
-function succeeds(later: StoredBackup, earlier: StoredBackup): boolean {
-  return later.clusterUuid !== undefined && later.clusterUuid === earlier.clusterUuid && later.index! >= earlier.index!;
 }
 
 /** Reads only the start of the file. Resolves with undefined if the file is missing, truncated or not a backup. */

@@ -16,7 +16,7 @@ export interface SavedBackup extends BackupInfo {
 
 /**
  * Saves a backup of a node, a client or `cluster.kv`. The file is replaced only after the backup is complete, verified
- * and on disk, and only its owner can read it. A backup of another cluster or of a later state is never replaced, but renamed to `FILE.UUID` or `FILE.UUID.INDEX`.
+ * and on disk, and only its owner can read it. A backup of another cluster or of a later state is never replaced, but renamed to `FILE.UUID`.
  * Rejects with the errors of `backup()` and of `node:fs`.
  */
 export async function saveBackup(

@@ -48,10 +48,11 @@ test('keeps the backup of another cluster, and reports its new name once', async
 
 test('keeps a later backup of the same cluster, which a reverted or stale member lacks', async () => {
   await save('a', 9);
-  expect(await save('a', 5)).toMatchObject({ keptFile: `${file}.a.9` });
+  expect(await save('a', 5)).toMatchObject({ keptFile: `${file}.a` });
   expect(await save('a', 12)).not.toHaveProperty('keptFile');
   await save('a', 6);
-  expect(files()).toEqual({ nightly: 'a 6', 'nightly.a.9': 'a 9', 'nightly.a.12': 'a 12' });
+  expect(files()).toMatchObject({ nightly: 'a 6', 'nightly.a': 'a 9' });
+  expect(Object.values(files())).toContain('a 12');
 });
 
 test('replaces a backup of the same cluster, an empty file and a truncated backup', async () => {
@@ -63,9 +64,9 @@ test('replaces a backup of the same cluster, an empty file and a truncated backu
   expect([files(), logger.mock.calls]).toEqual([{ nightly: 'b 1' }, []]);
 });
 
-test('keeps the latest backup of each of two clusters that take turns', async () => {
+test('keeps every backup of two clusters that take turns', async () => {
   for (const index of [1, 2, 3]) for (const uuid of ['a', 'b']) await save(uuid, index);
-  expect(files()).toEqual({ nightly: 'b 3', 'nightly.a': 'a 3', 'nightly.b': 'b 2' });
+  expect(new Set(Object.values(files()))).toEqual(new Set(['a 1', 'a 2', 'a 3', 'b 1', 'b 2', 'b 3']));
 });
 
 test('does not replace a kept backup with an older one', async () => {

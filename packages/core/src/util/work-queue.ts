@@ -103,7 +103,7 @@ export class WorkQueue {
         if (work === undefined) return;
         this.#queued.delete(work);
         if (!this.#step(work)) this.#current = undefined;
-      } while (this.#clock.now() < until);
+      } while (this.#clock.now() < until && !this.isHeld);
     } finally {
       this.#isWorking = false;
     }

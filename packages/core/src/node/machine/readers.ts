@@ -208,8 +208,10 @@ export class Readers {
     const deadline = deadlineOf();
     wait.timer = this.clock.setTimer(deadline, () => {
       const now = this.clock.now();
-      if (mayExcuse && now - deadline > MAX_LATE_MS) this.#limit(wait, (wait.progressAt = now), false);
-      else if (deadlineOf() > deadline) this.#limit(wait, since, mayExcuse);
+      if (mayExcuse && now - deadline > MAX_LATE_MS) {
+        wait.progressAt = now;
+        this.#limit(wait, since + now - deadline, false);
+      } else if (deadlineOf() > deadline) this.#limit(wait, since, mayExcuse);
       else this.#abandonQueries(this.#slowQueryError(Math.round(deadline - since)));
     });
   }

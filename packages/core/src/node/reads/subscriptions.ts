@@ -10,6 +10,12 @@ import { SubscriptionQueue } from './subscription-queue.js';
 import { Subscription } from './subscription.js';
 import type { SubscriptionHost } from './subscription.js';
 
+/**
+ * A batch waits for all pending queries. If hundreds of them queued for one database connection, it would abandon the last
+ * ones every time, and their reruns would pile up behind them.
+ */
+const MAX_PENDING_QUERIES = 16;
+
 export interface SubscriptionsHost<Answer> {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -17,6 +23,8 @@ export interface SubscriptionsHost<Answer> {
   readonly inContext: InContext;
   readonly barrier: SubscriptionHost<Answer>['barrier'];
   readonly blocksQueries: () => boolean;
+  /** See `Readers.excludesQueries`. */
+  readonly excludesQueries: boolean;
   /** See `Driver.query`. */
   query(query: unknown, later: (task: () => void) => void): Answer | Promise<Answer>;
 }
@@ -31,6 +39,7 @@ export class Subscriptions<Answer> {
   readonly #starts: SubscriptionQueue<Answer>;
   readonly #reruns: SubscriptionQueue<Answer>;
   #rest: Timer | undefined;
+  #pendingQueries = 0;
 
   constructor(traits: MachineTraits, host: SubscriptionsHost<Answer>) {
     this.#traits = traits;
@@ -42,7 +51,8 @@ export class Subscriptions<Answer> {
     const isHeld = host.blocksQueries;
     this.#starts = new SubscriptionQueue(new WorkQueue(clock, { isHeld }), shared);
     const observer = new LagReport(clock, logger);
-    const holdsReruns = (): boolean => this.#rest !== undefined || isHeld();
+    const holdsReruns = (): boolean =>
+      this.#rest !== undefined || this.#pendingQueries >= MAX_PENDING_QUERIES || isHeld();
     this.#reruns = new SubscriptionQueue(new WorkQueue(clock, { isHeld: holdsReruns, observer }), shared);
   }
 
@@ -76,7 +86,7 @@ export class Subscriptions<Answer> {
     const later = (task: () => void): void =>
       this.#reruns.work.add({ name, step: () => (subscription.hasEnded ? undefined : task()) });
     const { changes, reportsReads } = this.#traits;
-    if (changes === undefined || reportsReads !== true) return this.#host.query(query, later);
+    if (changes === undefined || reportsReads !== true) return this.#counted(this.#host.query(query, later));
     let reads: ReadSet | undefined;
     changes.startReads = () => (reads ??= { scopes: [], ranges: [] });
     try {
@@ -88,6 +98,14 @@ export class Subscriptions<Answer> {
       changes.startReads = undefined;
       if (!subscription.hasEnded) this.#readSets.set(subscription, reads ?? this.#scopeOf(query));
     }
+  }
+
+  #counted(result: Answer | Promise<Answer>): Answer | Promise<Answer> {
+    if (!this.#host.excludesQueries || !(result instanceof Promise)) return result;
+    this.#pendingQueries++;
+    const end = (): void => void (this.#pendingQueries-- === MAX_PENDING_QUERIES && this.#reruns.work.resume());
+    result.then(end, end);
+    return result;
   }
 
   #scopeOf(query: unknown): ReadSet {

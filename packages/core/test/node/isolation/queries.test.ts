@@ -140,6 +140,27 @@ test('a query holds up no command once its read has timed out', async () => {
   expect(calls.map(({ end }) => end)).toEqual(['RAFT_TIMEOUT', 'done']);
 });
 
+test('subscriptions that queue for one connection all keep up with the writes', async () => {
+  let connection: Promise<unknown> = Promise.resolve();
+  let costMs = 0;
+  const t: Started = await startBank({
+    query() {
+      return (connection = connection.then(() => t.sleep(costMs)).then(() => this.accounts.bob));
+    },
+  });
+  const seen: unknown[] = [];
+  const errors: unknown[] = [];
+  for (let n = 0; n < 60; n++)
+    t.node.subscribe(n, (bob) => (seen[n] = bob), { onError: (error) => errors.push(error) });
+  await t.clock.advance(100);
+  costMs = LIMIT_MS / 10;
+  for (let n = 0; n < 40; n++) await t.run(t.node.propose(1).then(() => t.sleep(LIMIT_MS / 2)));
+  expect(errors).toEqual([]);
+  expect(Math.min(...(seen as number[]))).toBeGreaterThan(0);
+  await t.clock.advance(20 * LIMIT_MS);
+  expect(seen).toEqual(Array.from({ length: 60 }, () => 40));
+});
+
 test('a slow subscription rests for as long as commands have waited for it', async () => {
   let runs = 0;
   const t: Started = await startBank({
