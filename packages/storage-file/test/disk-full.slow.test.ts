@@ -195,7 +195,12 @@ describe('storage-file: full disk', () => {
     await storage.close();
     const again = make();
     assert.deepEqual((await again.open(identity)).hardState, vote(7));
+    disk.capacity = Infinity;
+    await again.append({ hardState, entries: [entry(2, 7)] });
     await again.close();
+    const third = make();
+    assert.deepEqual((await third.open(identity)).hardState, hardState);
+    await third.close();
   });
 
   test('a vote stored in the superblock survives the loss of either slot', async () => {
