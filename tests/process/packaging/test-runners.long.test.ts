@@ -13,10 +13,10 @@ import { isLong } from '../../support/tier.js';
 const page = 'docs/coordination/testing-applications.md';
 
 const typedSpec = `
-import * as wire from 'raft-for-typescript/proto/wire';
+import * as consensus from 'raft-for-typescript/core/consensus';
 import { joinCluster } from 'raft-for-typescript/embedded';
 
-test('imports a subpath', () => expect(Object.keys(wire)).not.toEqual([]));
+test('imports a subpath', () => expect(Object.keys(consensus)).not.toEqual([]));
 
 test.each([false, true])('runs a member with thread: %s', async (thread) => {
   const cluster = await joinCluster({ ephemeral: true, thread });

@@ -25,6 +25,8 @@ export interface SubscriptionsHost<Answer> {
   readonly blocksQueries: () => boolean;
   /** See `Readers.excludesQueries`. */
   readonly excludesQueries: boolean;
+  /** How long a batch waits for a query. */
+  readonly limitMs: () => number;
   /** See `Driver.query`. */
   query(query: unknown, later: (task: () => void) => void): Answer | Promise<Answer>;
 }
@@ -39,7 +41,8 @@ export class Subscriptions<Answer> {
   readonly #starts: SubscriptionQueue<Answer>;
   readonly #reruns: SubscriptionQueue<Answer>;
   #rest: Timer | undefined;
-  #pendingQueries = 0;
+  readonly #pending = new Set<Promise<Answer>>();
+  #fullTimer: Timer | undefined;
 
   constructor(traits: MachineTraits, host: SubscriptionsHost<Answer>) {
     this.#traits = traits;
@@ -51,8 +54,7 @@ export class Subscriptions<Answer> {
     const isHeld = host.blocksQueries;
     this.#starts = new SubscriptionQueue(new WorkQueue(clock, { isHeld }), shared);
     const observer = new LagReport(clock, logger);
-    const holdsReruns = (): boolean =>
-      this.#rest !== undefined || this.#pendingQueries >= MAX_PENDING_QUERIES || isHeld();
+    const holdsReruns = (): boolean => this.#rest !== undefined || this.#isFull || isHeld();
     this.#reruns = new SubscriptionQueue(new WorkQueue(clock, { isHeld: holdsReruns, observer }), shared);
   }
 
@@ -83,10 +85,13 @@ export class Subscriptions<Answer> {
   /** Runs a subscription's query, and files the subscription under what the query has read, even if it throws. */
   #query(subscription: Subscription<Answer>): Answer | Promise<Answer> {
     const { name, query } = subscription;
-    const later = (task: () => void): void =>
-      this.#reruns.work.add({ name, step: () => (subscription.hasEnded ? undefined : task()) });
     const { changes, reportsReads } = this.#traits;
-    if (changes === undefined || reportsReads !== true) return this.#counted(this.#host.query(query, later));
+    const isCounted = changes === undefined || reportsReads !== true;
+    // A counted query must not continue in the queue that it holds.
+    const { work } = isCounted ? this.#starts : this.#reruns;
+    const later = (task: () => void): void =>
+      work.add({ name, step: () => (subscription.hasEnded ? undefined : task()) });
+    if (isCounted) return this.#counted(this.#host.query(query, later));
     let reads: ReadSet | undefined;
     changes.startReads = () => (reads ??= { scopes: [], ranges: [] });
     try {
@@ -102,10 +107,27 @@ export class Subscriptions<Answer> {
 
   #counted(result: Answer | Promise<Answer>): Answer | Promise<Answer> {
     if (!this.#host.excludesQueries || !(result instanceof Promise)) return result;
-    this.#pendingQueries++;
-    const end = (): void => void (this.#pendingQueries-- === MAX_PENDING_QUERIES && this.#reruns.work.resume());
+    const { clock, limitMs } = this.#host;
+    this.#pending.add(result);
+    // Queries that hang must not hold up the other subscriptions.
+    if (this.#isFull) this.#fullTimer ??= clock.setTimer(clock.now() + limitMs(), () => this.#release());
+    const end = (): void => void (this.#pending.has(result) && this.#release(result));
     result.then(end, end);
     return result;
+  }
+
+  get #isFull(): boolean {
+    return this.#pending.size >= MAX_PENDING_QUERIES;
+  }
+
+  /** Stops counting one query, or all of them. */
+  #release(query?: Promise<Answer>): void {
+    if (query === undefined) this.#pending.clear();
+    else this.#pending.delete(query);
+    if (this.#isFull || this.#fullTimer === undefined) return;
+    this.#fullTimer.cancel();
+    this.#fullTimer = undefined;
+    this.#reruns.work.resume();
   }
 
   #scopeOf(query: unknown): ReadSet {
@@ -146,6 +168,7 @@ export class Subscriptions<Answer> {
 
   stop(): void {
     this.#rest?.cancel();
+    this.#fullTimer?.cancel();
     this.#traits.changes?.observers.delete(this.#readSets);
     for (const subscription of this.#all) subscription.stop();
     for (const queue of this.queues) queue.clear();

@@ -161,6 +161,45 @@ test('subscriptions that queue for one connection all keep up with the writes', 
   expect(seen).toEqual(Array.from({ length: 60 }, () => 40));
 });
 
+test('subscriptions whose queries hang do not keep another from its last result', async () => {
+  const { clock, node, run } = await startBank({
+    query(query) {
+      return query === 'bob' || this.accounts.bob === 0 ? this.accounts.bob : new Promise(() => {});
+    },
+  });
+  for (let n = 0; n < 20; n++) node.subscribe(n, () => {}, { onError() {} });
+  let last: unknown;
+  node.subscribe('bob', (bob) => (last = bob));
+  await clock.settle();
+  await run(node.propose(1));
+  await clock.advance(2 * LIMIT_MS);
+  expect(last).toBe(1);
+});
+
+test('many asynchronous subscriptions continue after a snapshot is installed', async () => {
+  const t: Started = await startBank(
+    {
+      query() {
+        return t.sleep(LIMIT_MS / 8).then(() => this.accounts.bob);
+      },
+      async restore(chunks) {
+        await t.sleep(LIMIT_MS / 2);
+        await bank().restore.call(this, chunks);
+      },
+    },
+    ['1', '2', '3'],
+    { retainedEntries: 0 },
+  );
+  const seen: unknown[] = [];
+  for (let n = 0; n < 1500; n++) t.nodeOf('3').subscribe(n, (bob) => (seen[n] = bob));
+  await t.clock.advance(LIMIT_MS);
+  await t.run(t.node.propose(1));
+  await t.clock.advance(LIMIT_MS / 2);
+  await t.sendSnapshot();
+  await t.clock.advance(40 * LIMIT_MS);
+  expect(new Set(seen)).toEqual(new Set([2]));
+});
+
 test('a slow subscription rests for as long as commands have waited for it', async () => {
   let runs = 0;
   const t: Started = await startBank({
