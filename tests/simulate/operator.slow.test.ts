@@ -17,6 +17,14 @@ test('an operator who follows the manual gets the promised results', async () =>
   if (isLong) expect(coverage.missing).toEqual([]);
 });
 
+// The first message to the empty node was queued before the new leader knew that the removal had been committed.
+test.each([910_928, 910_947])(
+  'a node with the id of a removed leader does not report that removal (%i)',
+  async (seed) => {
+    expect((await simulateOperator({ seed })).failure).toBeUndefined();
+  },
+);
+
 const withoutFounding: Choices = { bootstrapFromClock: false, lateMs: undefined, absenceMs: undefined };
 
 /** Situations that few random runs reach. tests/mutants/operator.json lists the bugs that they must find. */

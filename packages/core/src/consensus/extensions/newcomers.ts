@@ -25,7 +25,7 @@ export function isNewcomer({ appliedIndex, configuration, configurations, id, st
 export function recordLeaderLog(state: Follower, { entries, leaderCommit, prevLogIndex }: AppendEntries): void {
   const sent = prevLogIndex + entries.length;
   if (state.follower.firstCommit !== undefined) state.leaderIndex = Math.max(state.leaderIndex, sent);
-  else if (sent + leaderCommit > 0) state.leaderIndex = Math.max(sent, leaderCommit);
+  else if (sent + leaderCommit > 0) state.leaderIndex = state.follower.firstLogEnd = Math.max(sent, leaderCommit);
 }
 
 /** Reports a committed configuration that removes this node, unless a later entry may add it again. */
@@ -55,5 +55,5 @@ function isRemovedInLog({ configurationIndex, configurations, follower, id, opti
   if (last === undefined || last.index === configurationIndex) return false;
   // A removal from before the leader's first contact concerns an earlier node with this ID, unless the store is the same.
   const isOwn = options.storeId === '' || last.configuration.stores[id] === options.storeId;
-  return isOwn || configurationIndex > (follower?.firstCommit ?? Number.POSITIVE_INFINITY);
+  return isOwn || configurationIndex > (follower?.firstLogEnd ?? Number.POSITIVE_INFINITY);
 }
