@@ -25,7 +25,10 @@ export function isNewcomer({ appliedIndex, configuration, configurations, id, st
 export function recordLeaderLog(state: Follower, { entries, leaderCommit, prevLogIndex }: AppendEntries): void {
   const sent = prevLogIndex + entries.length;
   if (state.follower.firstCommit !== undefined) state.leaderIndex = Math.max(state.leaderIndex, sent);
-  else if (sent + leaderCommit > 0) state.leaderIndex = state.follower.firstLogEnd = Math.max(sent, leaderCommit);
+  else if (sent + leaderCommit > 0) {
+    state.leaderIndex = Math.max(sent, leaderCommit);
+    state.firstLogEnd ??= state.leaderIndex;
+  }
 }
 
 /** Reports a committed configuration that removes this node, unless a later entry may add it again. */
@@ -49,11 +52,11 @@ export function isRemovalUnconfirmed(state: RaftState): boolean {
   return configurationIndex !== removalCheckedAt && isRemovedInLog(state);
 }
 
-function isRemovedInLog({ configurationIndex, configurations, follower, id, options }: RaftState): boolean {
+function isRemovedInLog({ configurationIndex, configurations, firstLogEnd, id, options }: RaftState): boolean {
   // Require an earlier membership, because a node that is about to join is also missing from the configuration.
   const last = configurations.since(0).findLast(({ configuration }) => membersOf(configuration).has(id));
   if (last === undefined || last.index === configurationIndex) return false;
-  // A removal from before the leader's first contact concerns an earlier node with this ID, unless the store is the same.
+  // A removal from before the first contact with a leader concerns an earlier node with this ID, unless the store is the same.
   const isOwn = options.storeId === '' || last.configuration.stores[id] === options.storeId;
-  return isOwn || configurationIndex > (follower?.firstLogEnd ?? Number.POSITIVE_INFINITY);
+  return isOwn || configurationIndex > (firstLogEnd ?? Number.POSITIVE_INFINITY);
 }
