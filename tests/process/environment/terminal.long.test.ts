@@ -90,7 +90,7 @@ test.for(['bash', 'zsh'] as const)('%s completes the command lines of all three 
   expect(complete('raft-client lock name --tr')).toBe('--try --transport');
   expect(complete('raft-client members add')).toBe('add add-learner');
   expect(complete('raft-client set k --val')).toBe('--value-file');
-  expect(complete('raft-client --peers h:1 --tl')).toBe('--tls --tls-ca --tls-cert --tls-crl --tls-key');
+  expect(complete('raft-client --peers h:1 --tl')).toBe('--tls --tls-ca --tls-cert --tls-key --tls-crl');
   expect(complete('raft-server st')).toBe('storage');
   expect(complete('raft-server storage re')).toBe('repair recover');
   expect(complete('raft-server --id 1 --snapshot-threshold')).toBe('--snapshot-threshold --snapshot-threshold-bytes');
