@@ -11,7 +11,7 @@ import type { Shape } from '../careless/shape.js';
 import type { AppClient, AppConnectOptions, HostedApp } from './app-machine.js';
 import type { Scene } from './scene.js';
 
-/** The store's commands wait behind those of the application, and must still meet their time bounds. */
+/** The store's commands wait behind the application's commands, and must still meet their time bounds. */
 export const WAIT_MS = 4;
 
 /** Runs a generated state machine in the deployment simulator, and compares every state that a client sees with the model. */
