@@ -31,7 +31,7 @@ export async function bundleLibrary(folder, manifest) {
     // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
     external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
     resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
-    transform: { target: 'es2023', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
+    transform: { target: 'es2026', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
     plugins: [
       { name: 'minify-generated', renderChunk: minifyGenerated },
       { name: 'mark-pure', renderChunk: markPure },

@@ -74,7 +74,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
     },
     // Shorten the syntax, but keep the names and line breaks, so that stack traces stay readable.
     minify: {
-      compress: { target: 'es2023', keepNames: { function: true, class: true }, sequences: false, joinVars: false },
+      compress: { target: 'es2026', keepNames: { function: true, class: true }, sequences: false, joinVars: false },
       mangle: false,
       codegen: { removeWhitespace: false },
     },

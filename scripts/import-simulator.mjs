@@ -16,7 +16,7 @@ export async function importSimulator(name) {
     platform: 'node',
     external: (id) => !id.startsWith('.') && !isAbsolute(id),
     resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
-    transform: { target: 'es2023' },
+    transform: { target: 'es2026' },
     output: { format: 'esm', keepNames: true },
     write: false,
   });

@@ -39,7 +39,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: npm install --global pnpm@10.34.9
+      - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: pnpm test --all packages/core packages/storage-memory packages/transport-memory
       - run: pnpm test tests/platforms/runtimes

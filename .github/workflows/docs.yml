@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: npm install --global pnpm@10.34.9
+      - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       # This test runs `pnpm docs:site` and `pnpm docs:api`, and checks every link in the site.
       - run: pnpm test apps/dashboard/test/site.long.test.ts

@@ -21,4 +21,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: npx -y pnpm@10.34.9 test:mutants --part ${{ matrix.part }}/4
+      - run: npx -y pnpm@12.31.0 test:mutants --part ${{ matrix.part }}/4

@@ -25,7 +25,7 @@ jobs:
           sudo apt-get install --yes --no-install-recommends wine wine64
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/conda" --override-channels --channel conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/conda/bin/micromamba" /usr/local/bin/
-      - run: npm install --global pnpm@10.34.9
+      - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: pnpm test:platforms --fail-on-skip --directory "$RUNNER_TEMP/platforms"
       - name: Print the logs of the members

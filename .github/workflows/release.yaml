@@ -24,7 +24,7 @@ jobs:
         with:
           node-version: 24
       # pnpm 10 publishes through npm, which supports trusted publishing from 11.5.1.
-      - run: npm install --global npm@11.19.1 pnpm@10.34.9
+      - run: npm install --global npm@11.19.1 pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: .ci/run
       # The merge gate leaves out this check of the tarballs.

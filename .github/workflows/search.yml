@@ -32,7 +32,7 @@ jobs:
           node-version: 24
       # Root is needed for the tests that mount file systems or create network namespaces.
       - run: sudo git config --global --add safe.directory "$PWD"
-      - run: sudo env "PATH=$PATH" npx -y pnpm@10.34.9 test:search --minutes 120 ${{ matrix.arguments }}
+      - run: sudo env "PATH=$PATH" npx -y pnpm@12.31.0 test:search --minutes 120 ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
@@ -50,4 +50,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: npx -y pnpm@10.34.9 explore --deep
+      - run: npx -y pnpm@12.31.0 explore --deep

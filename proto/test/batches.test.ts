@@ -26,24 +26,24 @@ const replies: fc.Arbitrary<EncodedReply[]> = fc.array(
 );
 
 describe('a batch of calls', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(calls, (sent) => {
         expect(decodeCalls(encodeCalls(sent))).toEqual(sent);
       }),
     );
   });
 
-  test('matches the generated encoder byte for byte', () => {
-    fc.assert(
+  test('matches the generated encoder byte for byte', async () => {
+    await fc.assert(
       fc.property(calls, (sent) => {
         expect(Buffer.from(encodeCalls(sent))).toEqual(raftV1.CallBatch.encode({ calls: sent }).finish());
       }),
     );
   });
 
-  test('can be read by the generated decoder', () => {
-    fc.assert(
+  test('can be read by the generated decoder', async () => {
+    await fc.assert(
       fc.property(calls, (sent) => {
         const read = raftV1.CallBatch.decode(encodeCalls(sent)).calls;
         const plain = read.map(({ id, payload, cancel }) => ({
@@ -79,16 +79,16 @@ describe('a batch of calls', () => {
 });
 
 describe('a batch of replies', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(replies, (sent) => {
         expect(decodeReplies(encodeReplies(sent))).toEqual(sent);
       }),
     );
   });
 
-  test('matches the generated encoder byte for byte', () => {
-    fc.assert(
+  test('matches the generated encoder byte for byte', async () => {
+    await fc.assert(
       fc.property(replies, (sent) => {
         const properties = sent.map(({ id, payload, error }) =>
           payload ? { id, payload } : { id, error: error ?? '' },
@@ -98,9 +98,9 @@ describe('a batch of replies', () => {
     );
   });
 
-  test('with one reply equals encodeReplyHead followed by the payload', () => {
+  test('with one reply equals encodeReplyHead followed by the payload', async () => {
     const length = fc.oneof(fc.nat(300), fc.integer({ min: 16_370, max: 16_390 }));
-    fc.assert(
+    await fc.assert(
       fc.property(integer, length, (id, payloadBytes) => {
         const payload = new Uint8Array(payloadBytes).fill(7);
         const whole = encodeReplies([{ id, payload, error: undefined }]);
@@ -154,8 +154,8 @@ test('unknown fields of any wire type are skipped', () => {
   expect(decodeReplies(batch)).toEqual([{ id: 7, payload: Uint8Array.of(1, 255), error: undefined }]);
 });
 
-test('corrupt batches throw only DecodeError', () => {
-  fc.assert(
+test('corrupt batches throw only DecodeError', async () => {
+  await fc.assert(
     fc.property(corrupted(fc.oneof(calls.map(encodeCalls), replies.map(encodeReplies))), (corruptBytes) => {
       expect(unexpectedError(() => decodeCalls(corruptBytes))).toBeUndefined();
       expect(unexpectedError(() => decodeReplies(corruptBytes))).toBeUndefined();

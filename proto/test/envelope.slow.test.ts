@@ -33,16 +33,16 @@ function generated(groupId: string, messages: readonly raftV1.Message.$Propertie
 }
 
 describe('an envelope', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(text, fc.array(message, { maxLength: 5 }), (groupId, messages) => {
         expect(decodeEnvelope(encodeEnvelope(groupId, messages))).toEqual({ groupId, messages });
       }),
     );
   });
 
-  test('is wire-compatible with the generated code', () => {
-    fc.assert(
+  test('is wire-compatible with the generated code', async () => {
+    await fc.assert(
       fc.property(text, fc.array(message, { maxLength: 5 }), (groupId, messages) => {
         const bytes = encodeEnvelope(groupId, messages);
         const read = raftV1.Envelope.decode(bytes);
@@ -92,10 +92,10 @@ describe('AppendEntries and their acknowledgments', () => {
   // A leading unknown field forces the fallback to the generated decoder.
   const byGeneratedCode = (bytes: Uint8Array) => decodeEnvelope(Buffer.concat([Buffer.from('980600', 'hex'), bytes]));
 
-  test('are decoded on the fast path with the same result as the generated code', () => {
+  test('are decoded on the fast path with the same result as the generated code', async () => {
     const decode = vi.spyOn(raftV1.Envelope, 'decode');
     onTestFinished(() => decode.mockRestore());
-    fc.assert(
+    await fc.assert(
       fc.property(envelopes, ([groupId, messages]) => {
         const bytes = encodeEnvelope(groupId, messages);
         decode.mockClear();
@@ -107,7 +107,7 @@ describe('AppendEntries and their acknowledgments', () => {
     );
   });
 
-  test('give the same result or error as the generated code when corrupt', () => {
+  test('give the same result or error as the generated code when corrupt', async () => {
     const outcome = (decode: () => unknown) => {
       try {
         return decode();
@@ -115,7 +115,7 @@ describe('AppendEntries and their acknowledgments', () => {
         return (error as Error).name;
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(corrupted(envelopes.map((each) => encodeEnvelope(...each))), (bytes) => {
         expect(outcome(() => decodeEnvelope(bytes))).toEqual(outcome(() => byGeneratedCode(bytes)));
       }),
@@ -149,8 +149,8 @@ describe('AppendEntries and their acknowledgments', () => {
 });
 
 describe('integers', () => {
-  test('round-trip as numbers up to 2^53 - 1', () => {
-    fc.assert(
+  test('round-trip as numbers up to 2^53 - 1', async () => {
+    await fc.assert(
       fc.property(integer, integer, integer, (term, index, round) => {
         const sent = append({ term, prevLogIndex: index, round, leaderCommit: index, prevLogTerm: term });
         const [received] = decodeEnvelope(encodeEnvelope('g', [sent])).messages as [AppendEntries];
@@ -235,8 +235,8 @@ describe('decodeEnvelope throws DecodeError for', () => {
     expect(() => decodeEnvelope(bytes)).toThrow(text);
   });
 
-  test('truncated or corrupt input, and never throws another error', () => {
-    fc.assert(
+  test('truncated or corrupt input, and never throws another error', async () => {
+    await fc.assert(
       fc.property(corrupted(fc.array(message, { maxLength: 4 }).map((each) => encodeEnvelope('g', each))), (bytes) => {
         expect(unexpectedError(() => decodeEnvelope(bytes))).toBeUndefined();
       }),

@@ -43,8 +43,8 @@ const reply = fc.record(
 );
 
 describe('a hello', () => {
-  test('round-trips with the current protocol version', () => {
-    fc.assert(
+  test('round-trips with the current protocol version', async () => {
+    await fc.assert(
       fc.property(hello, (sent) => {
         expect(decodeHello(encodeHello(sent))).toEqual({ ...sent, version: PROTOCOL_VERSION, release: RELEASE });
       }),
@@ -68,8 +68,8 @@ describe('a hello', () => {
     expect(() => decodeHello(Uint8Array.of(0x08, 1, 0x10, kind))).toThrow(DecodeError);
   });
 
-  test('that is corrupt throws only DecodeError', () => {
-    fc.assert(
+  test('that is corrupt throws only DecodeError', async () => {
+    await fc.assert(
       fc.property(corrupted(hello.map(encodeHello)), (bytes) => {
         expect(unexpectedError(() => decodeHello(bytes))).toBeUndefined();
         expect(unexpectedError(() => decodeHelloReply(bytes))).toBeUndefined();
@@ -79,8 +79,8 @@ describe('a hello', () => {
   });
 });
 
-test('a hello reply round-trips', () => {
-  fc.assert(
+test('a hello reply round-trips', async () => {
+  await fc.assert(
     fc.property(reply, (sent) => {
       expect(decodeHelloReply(encodeHelloReply(sent))).toEqual({ ...sent, release: RELEASE });
     }),

@@ -9,7 +9,7 @@ import { lockIsTaken, lockUsualPorts } from '../support/usual-ports.js';
 import { blocksOf } from './documents.js';
 
 const blockWith = (part: string): string => blocksOf('README.md').find(({ text }) => text.includes(part))?.text ?? '';
-const pnpm = 'npx -y pnpm@10.34.9';
+const pnpm = 'npx -y pnpm@12.31.0';
 
 let cwd: string;
 /** Gives the cluster dedicated ports. */

@@ -17,7 +17,7 @@ export class AppModule {}
 `;
 
 const compilerOptions = {
-  target: 'es2023',
+  target: 'es2026',
   module: 'nodenext',
   types: ['node'],
   strict: true,

@@ -114,7 +114,7 @@ async function thread(job: Job, report: (finding: Finding) => void): Promise<str
     last = cursor;
   }, hangMs);
   worker.on('message', report);
-  worker.on('error', (error) => {
+  worker.on('error', (error: Error) => {
     end ??= `crashes the worker: ${error.stack ?? error.message}`;
   });
   return new Promise((resolve) => {

@@ -65,7 +65,7 @@ export function certify(shape: Shape): Signed {
   );
   const signature = sign(privateKey.asymmetricKeyType === 'ed25519' ? null : hash, body, privateKey);
   const cert = pemOf('CERTIFICATE', der(0x30, body, algorithm, der(0x03, hex('00'), signature)));
-  return { name, pair, cert, key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string, expiresAt };
+  return { name, pair, cert, key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }), expiresAt };
 }
 
 /** Creates the revocation list of `issuer`, which expires `days` from now. */

@@ -32,12 +32,12 @@ describe('the built commands', () => {
       npm_package_name: 'raft-for-typescript',
       // The package manager was started in another directory, so the launchers of the clone do not apply.
       INIT_CWD: process.cwd(),
-      npm_config_user_agent: 'pnpm/10.34.9 node/v20',
+      npm_config_user_agent: 'pnpm/12.31.0 node/v20',
       npm_execpath: '/cache/_npx/1/pnpm.cjs',
     };
     const flags = ['--nodes', '1', '--base-port', String(await freeBasePort()), '--transport', 'tcp'];
     const cluster = stopAfterTest(start('cluster', flags, { cwd, env }));
-    await cluster.says(/npx -y pnpm@10\.34\.9 raft-client /);
+    await cluster.says(/npx -y pnpm@12\.31\.0 raft-client /);
     expect(await run('cluster', ['stop'], { cwd })).toMatchObject({ code: 0 });
     expect((await cluster.ended).code).toBe(0);
   });

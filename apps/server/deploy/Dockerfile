@@ -5,7 +5,7 @@ ARG BASE=node:24-trixie-slim
 FROM $BASE AS build
 WORKDIR /source
 COPY . .
-RUN npx -y pnpm@10.34.9 install --frozen-lockfile --ignore-scripts && npx -y pnpm@10.34.9 pack:all /packed
+RUN npx -y pnpm@12.31.0 install --frozen-lockfile --ignore-scripts && npx -y pnpm@12.31.0 pack:all /packed
 
 FROM $BASE
 COPY --from=build /packed/raft-server-*.tgz /packed/raft-client-*.tgz /packed/

@@ -10,8 +10,9 @@ const kv = await startKv();
 const store = () => keyvStore(kv);
 
 vitest.describe('the published suite', () => {
-  keyvTestSuite(vitest, Keyv, store);
-  keyvIteratorTests(vitest, Keyv, store);
+  // Its types are from a release of Vitest that had `bench`, which it does not call.
+  keyvTestSuite(vitest as never, Keyv, store);
+  keyvIteratorTests(vitest as never, Keyv, store);
 });
 
 test.each([true, false])('clears only its own namespace, with useKeyPrefix %s', async (useKeyPrefix) => {

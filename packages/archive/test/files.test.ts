@@ -173,7 +173,8 @@ describe('the disk', () => {
       const handle = await open(path, ...rest);
       const append = handle.appendFile.bind(handle);
       if (String(path).startsWith(world.directory))
-        handle.appendFile = (data) => (usedBytes() + data.length > capacity ? failWith('ENOSPC') : append(data));
+        handle.appendFile = (data: Uint8Array) =>
+          usedBytes() + data.length > capacity ? failWith('ENOSPC') : append(data);
       return handle;
     });
     await expect(world.runBriefly()).rejects.toMatchObject({ code: 'ENOSPC' });
@@ -205,8 +206,8 @@ describe('the disk', () => {
       const handle = await open(path, ...rest);
       if (!String(path).startsWith(directory)) return handle;
       const [{ ino }, append] = [fstatSync(handle.fd), handle.appendFile.bind(handle)];
-      handle.appendFile = async (data) => {
-        const half = (data as Uint8Array).subarray(0, data.length >> 1);
+      handle.appendFile = async (data: Uint8Array) => {
+        const half = data.subarray(0, data.length >> 1);
         // A file system may extend the file before it writes the data.
         capture(ino, images.length % 2 === 0 ? half : Buffer.concat([half], data.length));
         await append(data);

@@ -86,7 +86,7 @@ describe('a node starts without warnings', () => {
         ...good,
         key:
           pemOf('EC PARAMETERS', Buffer.from('06082a8648ce3d030107', 'hex')) +
-          String(node.pair.privateKey.export({ type: 'sec1', format: 'pem' })),
+          node.pair.privateKey.export({ type: 'sec1', format: 'pem' }),
       },
     ],
     ['the key and the chain in one file', { ...chained, cert: deep.key + chained.cert, key: chained.cert + deep.key }],

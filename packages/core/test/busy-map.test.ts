@@ -2,10 +2,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BusyMap } from '../src/util/busy-map.js';
 
-test('BusyMap has the same contents and order as a Map after many insertions and deletions', () => {
+test('BusyMap has the same contents and order as a Map after many insertions and deletions', async () => {
   // Delete each key a random number of steps after inserting it, like calls that complete out of order.
   const lives = fc.array(fc.integer({ min: 0, max: 300 }), { minLength: 4000, maxLength: 6000, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(lives, (all) => {
       const busy = new BusyMap<number, string>();
       const model = new Map<number, string>();
@@ -24,9 +24,9 @@ test('BusyMap has the same contents and order as a Map after many insertions and
   );
 });
 
-test('BusyMap behaves like a Map when it is often empty', () => {
+test('BusyMap behaves like a Map when it is often empty', async () => {
   const step = fc.tuple(fc.constantFrom('set', 'delete', 'clear'), fc.constantFrom(1, 2, 3, NaN));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const busy = new BusyMap<number, number>();
       const model = new Map<number, number>();

@@ -64,8 +64,8 @@ function parsed(bytes: Uint8Array): unknown {
 }
 
 describe('a command', () => {
-  it('is encoded exactly as by the generated code', () => {
-    fc.assert(
+  it('is encoded exactly as by the generated code', async () => {
+    await fc.assert(
       fc.property(someStep(), (step) => {
         expect(hex(encodeStep(step))).toBe(hex(generated(step)));
       }),
@@ -73,8 +73,8 @@ describe('a command', () => {
     );
   });
 
-  it('is decoded exactly as by the generated code', () => {
-    fc.assert(
+  it('is decoded exactly as by the generated code', async () => {
+    await fc.assert(
       fc.property(someStep(), (step) => {
         const bytes = generated(step);
         expect(parsed(bytes)).toEqual(decoded(bytes));
@@ -92,14 +92,14 @@ describe('a command', () => {
     }
   });
 
-  it('that is corrupt but still decodes has the same meaning for both decoders', () => {
+  it('that is corrupt but still decodes has the same meaning for both decoders', async () => {
     const garbled = fc.tuple(someStep(), fc.nat(), fc.nat(255), fc.boolean()).map(([step, at, byte, again]) => {
       const bytes = Uint8Array.from(encodeStep(step));
       bytes[at % bytes.length] = byte;
       if (again) bytes[(at * 7 + 1) % bytes.length] = byte;
       return bytes;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(garbled, fc.uint8Array({ maxLength: 24 })), (bytes) => {
         const [here, there] = [parsed(bytes), decoded(bytes)];
         if (here !== undefined && there !== undefined) expect(here).toEqual(there);

@@ -13,7 +13,7 @@ function add(history: History, { revision, key, value, ephemeral }: StoredChange
 const textOf = (seed: number, length: number): string =>
   Buffer.alloc(length, `${seed}\xff`, 'latin1').toString('latin1');
 
-it('keeps the newest whole revisions that fit, and never alters a change that was read', () => {
+it('keeps the newest whole revisions that fit, and never alters a change that was read', async () => {
   const someChange = fc.record({
     step: fc.nat(2),
     keyBytes: fc.integer({ min: 1, max: 60 }),
@@ -43,7 +43,7 @@ it('keeps the newest whole revisions that fit, and never alters a change that wa
     }
     for (const [read, expected] of reads) expect(read).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 it('is tiny when empty, stays near its limit, and shrinks when large values leave', () => {

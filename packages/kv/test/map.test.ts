@@ -26,7 +26,7 @@ function readRest(view: MapView): string[] {
   return lines;
 }
 
-it('behaves like a Map, and its views never change, while it grows, shrinks and compacts', () => {
+it('behaves like a Map, and its views never change, while it grows, shrinks and compacts', async () => {
   // Each phase has its own mix, so that leaves split and merge, and segments fill and drain.
   const somePhase = fc.record({
     deletePercent: fc.constantFrom(0, 30, 95),
@@ -73,7 +73,7 @@ it('behaves like a Map, and its views never change, while it grows, shrinks and 
     }
     expect([map.size, map.allocatedBytes]).toEqual([0, 0]);
   });
-  fc.assert(property, { numRuns: isLong ? 15 : 2, endOnFailure: true });
+  await fc.assert(property, { numRuns: isLong ? 15 : 2, endOnFailure: true });
 });
 
 it('distinguishes keys with the same hash, which another seed separates', () => {

@@ -21,7 +21,7 @@ it('recognizes what encodeSet writes, with lengths of one to four bytes', () => 
   }
 });
 
-it('never disagrees with the general parser, which would make replicas of different versions diverge', () => {
+it('never disagrees with the general parser, which would make replicas of different versions diverge', async () => {
   const someByte = fc.constantFrom(0, 1, 2, 0x0a, 0x12, 0x1a, 0x80, 0x81, 0xff);
   const someField = fc.uint8Array({ maxLength: 3 });
   const someEdit = fc.tuple(fc.nat(12), fc.nat(2), fc.array(someByte, { maxLength: 5 }));
@@ -32,7 +32,7 @@ it('never disagrees with the general parser, which would make replicas of differ
     if (fixesLength) bytes[1] = bytes.length - 2;
     expectAgreement(bytes);
   });
-  fc.assert(property, { numRuns: 5000 });
+  await fc.assert(property, { numRuns: 5000 });
 });
 
 const ttlSet = (set: kvV1.Operation.Set.$Properties) =>
@@ -65,7 +65,7 @@ it.each([1, 55, 60, 128, 16_384])(
   },
 );
 
-it('never disagrees with the generated decoder about a set with a TTL', () => {
+it('never disagrees with the generated decoder about a set with a TTL', async () => {
   const someBytes = fc.array(fc.constantFrom(0, 1, 2, 0x0a, 0x12, 0x18, 0x20, 0x80, 0x81, 0xff), { maxLength: 4 });
   const original = [...ttlSet({ key: Uint8Array.of(1), value: Uint8Array.of(2), ttlMs: 300 })];
   const property = fc.property(
@@ -80,7 +80,7 @@ it('never disagrees with the generated decoder about a set with a TTL', () => {
       return fast === undefined || fast.equals(kvV1.Command.encode(kvV1.Command.decode(bytes)).finish());
     },
   );
-  fc.assert(property, { numRuns: 5000 });
+  await fc.assert(property, { numRuns: 5000 });
 });
 
 it.each([1, 128, 2 ** 40])(

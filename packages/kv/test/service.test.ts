@@ -606,7 +606,7 @@ describe('the service', () => {
       out[at % out.length] = byte;
       return out;
     });
-    const property = fc.asyncProperty(fc.oneof(garbled, fc.uint8Array({ maxLength: 30 })), async (request) => {
+    const property = fc.property(fc.oneof(garbled, fc.uint8Array({ maxLength: 30 })), async (request) => {
       const node = new FakeNode();
       node.onPropose = async () => ({ type: 'set', revision: 1 });
       node.onRead = async () => ({ type: 'get', found: undefined });

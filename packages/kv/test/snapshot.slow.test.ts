@@ -11,7 +11,7 @@ const wideKey = fc.nat(2000).map((n) => Uint8Array.of(n >> 8, n & 0xff));
 describe('a snapshot', () => {
   it('captures the state at the time of the call, even with concurrent commands and snapshots', async () => {
     const batches = fc.array(fc.array(someStep(wideKey), { maxLength: 40 }), { minLength: 2, maxLength: 4 });
-    const property = fc.asyncProperty(fc.nat(1500), batches, async (size, later) => {
+    const property = fc.property(fc.nat(1500), batches, async (size, later) => {
       const { machine, apply, model } = filled(size);
       const taken: { model: ReferenceModel; chunks: AsyncIterator<Uint8Array>; parts: Uint8Array[] }[] = [];
       for (const batch of later) {

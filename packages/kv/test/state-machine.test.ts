@@ -16,7 +16,7 @@ import {
 } from './support/machine.js';
 
 describe('the state machine', () => {
-  it('matches the results and state of a reference model for any batching', () => {
+  it('matches the results and state of a reference model for any batching', async () => {
     const property = fc.property(
       fc.array(fc.array(someStep(), { maxLength: 12 }), { maxLength: 12 }),
       fc.array(someKey, { maxLength: 8 }),
@@ -36,10 +36,10 @@ describe('the state machine', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 150 });
+    await fc.assert(property, { numRuns: 150 });
   });
 
-  it('lists any prefix in pages of any size in byte order', () => {
+  it('lists any prefix in pages of any size in byte order', async () => {
     const property = fc.property(
       fc.array(someStep(), { maxLength: 120 }),
       fc.oneof(fc.constant(new Uint8Array(0)), someKey),
@@ -52,10 +52,10 @@ describe('the state machine', () => {
         expect(linesOf(machine, prefix, limit)).toEqual(model.lines(hex(prefix)));
       },
     );
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
-  it('continues a listing after a deleted key, or one before or after the prefix', () => {
+  it('continues a listing after a deleted key, or one before or after the prefix', async () => {
     const property = fc.property(fc.array(someStep(), { maxLength: 60 }), someKey, someKey, (steps, prefix, after) => {
       const { machine, apply } = newApplier();
       const model = new ReferenceModel();
@@ -66,7 +66,7 @@ describe('the state machine', () => {
         model.lines(hex(prefix), hex(after)),
       );
     });
-    fc.assert(property, { numRuns: 150 });
+    await fc.assert(property, { numRuns: 150 });
   });
 
   it('limits a page to 1000 keys and 1 MiB, but returns at least one key', () => {
@@ -109,7 +109,7 @@ describe('invalid commands in the log', () => {
     return out.subarray(0, cut % 3 === 0 ? cut % (out.length + 1) : out.length);
   });
 
-  it('give the same result on every replica regardless of buffer layout, and never throw', () => {
+  it('give the same result on every replica regardless of buffer layout, and never throw', async () => {
     const property = fc.property(
       fc.array(fc.oneof(garbled, fc.uint8Array({ maxLength: 40 }), wellFormed), { maxLength: 30 }),
       (commands) => {
@@ -125,7 +125,7 @@ describe('invalid commands in the log', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 250 });
+    await fc.assert(property, { numRuns: 250 });
   });
 
   it.each([

@@ -98,7 +98,7 @@ describe('a revision with many changes', () => {
 });
 
 describe('the change history', () => {
-  it('returns the changes since any retained revision and reports the oldest one', () => {
+  it('returns the changes since any retained revision and reports the oldest one', async () => {
     const property = fc.property(
       fc.array(someStep(), { maxLength: 60 }),
       fc.integer({ min: 1, max: 20 }),
@@ -131,7 +131,7 @@ describe('the change history', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   });
 
   it('is bounded in bytes too', () => {
@@ -519,7 +519,7 @@ describe('a server-side watch', () => {
       fc.record({ type: fc.constant('watch' as const), select: fc.integer({ min: 0, max: 40 }), back: fc.nat(60) }),
       fc.record({ type: fc.constant('turn' as const) }),
     );
-    const property = fc.asyncProperty(fc.array(anyStep, { minLength: 5, maxLength: 60 }), async (steps) => {
+    const property = fc.property(fc.array(anyStep, { minLength: 5, maxLength: 60 }), async (steps) => {
       const node = new LiveNode();
       const watches = new Watches(node, 1000);
       const asked: { select: KvSelection; from: number; outcome: ReturnType<typeof watch<KvChanges>> }[] = [];

@@ -74,7 +74,7 @@ describe('a request', () => {
       })),
     );
 
-  it('is encoded so that the generated code decodes it', () => {
+  it('is encoded so that the generated code decodes it', async () => {
     const property = fc.property(bodies, timeoutMs, ({ type, body, encode }, timeout) => {
       const { timeoutMs, ...rest } = kvV1.Request.decode(encode({ timeoutMs: timeout }));
       expect(timeoutMs).toBe(Math.max(1, timeout));
@@ -83,10 +83,10 @@ describe('a request', () => {
         hex(kvV1.Request.encode(expected).finish()),
       );
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  it('contains its session and whether it may be forwarded, in both encodings', () => {
+  it('contains its session and whether it may be forwarded, in both encodings', async () => {
     const position = fc.record({ id: index, sequence: index, firstUnacknowledged: index });
     const property = fc.property(bodies, position, fc.boolean(), ({ type, encode }, given, forward) => {
       const session = { ...given, id: given.id + 1, sequence: given.sequence + 1 };
@@ -98,7 +98,7 @@ describe('a request', () => {
       expect(parseRequest(bytes)).toMatchObject({ type, timeoutMs: 300, session: expected, forward });
       expect(parseRequest(encode({ timeoutMs: 300 }))).toMatchObject({ session: undefined, forward: false });
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   it('with an invalid session is rejected', () => {
@@ -127,7 +127,7 @@ describe('a request', () => {
     },
   );
 
-  it('from the generated encoder is decoded in any field order', () => {
+  it('from the generated encoder is decoded in any field order', async () => {
     const property = fc.property(bodies, timeoutMs, fc.boolean(), ({ type, body }, timeout, deadlineLast) => {
       const parts = [kvV1.Request.encode({ timeoutMs: timeout }).finish(), kvV1.Request.encode(body).finish()];
       const bytes = Buffer.concat(deadlineLast ? parts.toReversed() : parts);
@@ -137,7 +137,7 @@ describe('a request', () => {
       if (type === 'get') expect(hex(parseGet(parsed.body).key)).toBe(hex(body.get!.key!));
       else if (type !== 'list') expect(hex(parsed.body)).toBe(hex(parts[1]!));
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   it('clamps its timeout to the field range and never sends 0, which means the default', () => {
@@ -146,7 +146,7 @@ describe('a request', () => {
     expect([sent(0.001), sent(-5), sent(99.2), sent(1e12)]).toEqual([1, 1, 100, 0xffff_ffff]);
   });
 
-  it('that is truncated or corrupt throws only DecodeError', () => {
+  it('that is truncated or corrupt throws only DecodeError', async () => {
     const property = fc.property(bodies, fc.nat(), fc.nat(255), ({ encode }, at, byte) => {
       const bytes = Uint8Array.from(encode({ timeoutMs: 5 }));
       for (let end = 0; end < bytes.length; end += 1 + (bytes.length >> 4))
@@ -154,7 +154,7 @@ describe('a request', () => {
       bytes[at % bytes.length] = byte;
       decodes(() => parseRequest(bytes));
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 });
 
@@ -236,7 +236,7 @@ const statuses: fc.Arbitrary<KvStatus> = fc.record({
 });
 
 describe('a response', () => {
-  it('with a result is decoded unchanged, also by the generated code', () => {
+  it('with a result is decoded unchanged, also by the generated code', async () => {
     const property = fc.property(results, (result) => {
       const bytes = encodeResult(result);
       expect(hexified(decodeResponse(bytes))).toEqual(hexified(result));
@@ -244,14 +244,14 @@ describe('a response', () => {
       expect(hex(kvV1.Response.encode(kvV1.Response.decode(bytes)).finish())).toBe(hex(bytes));
       expect(Reflect.get(kvV1.Response.decode(bytes), result.type)).toBeTruthy();
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  it('with any other content is decoded unchanged', () => {
+  it('with any other content is decoded unchanged', async () => {
     const property = fc.property(answers, (answer) => {
       expect(hexified(decodeResponse(encodeBody(answerBody(answer))))).toEqual(hexified(answer));
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   it('from a server without key metadata describes a key that was written once', () => {
@@ -259,7 +259,7 @@ describe('a response', () => {
     expect(decodeResponse(bytes)).toMatchObject({ found: { revision: 7, createRevision: 7, version: 1 } });
   });
 
-  it('with changes is decoded unchanged', () => {
+  it('with changes is decoded unchanged', async () => {
     const revision = index;
     const change: fc.Arbitrary<KvChange> = fc.oneof(
       fc.record({ type: fc.constant('put' as const), key: someBytes, value: someBytes, revision }),
@@ -277,16 +277,16 @@ describe('a response', () => {
         hexified({ type: 'watch', changes, next }),
       );
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  it('with a status is decoded unchanged', () => {
+  it('with a status is decoded unchanged', async () => {
     const property = fc.property(statuses, (status) => {
       expect(hexified(decodeResponse(encodeBody({ status: statusToProto(status) })))).toEqual(
         hexified({ type: 'status', status }),
       );
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   it.each([
@@ -326,7 +326,7 @@ describe('a response', () => {
     expect(decodeResponse(get)).toEqual({ type: 'get', found: undefined });
   });
 
-  it('that is truncated or corrupt throws only DecodeError', () => {
+  it('that is truncated or corrupt throws only DecodeError', async () => {
     const encoded = fc.oneof(
       results.map(encodeResult),
       answers.map((answer) => encodeBody(answerBody(answer))),
@@ -340,7 +340,7 @@ describe('a response', () => {
       decodes(() => decodeResponse(bytes));
       expect(() => decodeResponse(new Uint8Array(0))).toThrow(DecodeError);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 });
 

@@ -30,12 +30,12 @@ const hex = ({ kind, payload }: Frame): { kind: number; payload: string } => ({
 });
 
 describe('frame reader', () => {
-  test('produces the same frames regardless of chunk boundaries', () => {
+  test('produces the same frames regardless of chunk boundaries', async () => {
     const frames = fc.array(fc.record({ kind: fc.nat(255), payload: fc.uint8Array({ maxLength: 60 }) }), {
       maxLength: 8,
     });
     const cuts = fc.array(fc.nat(600), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, cuts, fc.nat(8), (sent, cutsAt, missing) => {
         const whole = Buffer.concat(sent.map(({ kind, payload }) => frame(kind, payload)));
         // The stream may also end within a frame.

@@ -147,7 +147,7 @@ describe('malformed input closes the connection with a log line, and affects no 
 test('random bytes, before or after the handshake, affect no other connection', async () => {
   const garbage = fc.uint8Array({ minLength: 1, maxLength: 200 });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(undefined, asPeer, asClient), garbage, async (greeting, bytes) => {
+    fc.property(fc.constantFrom(undefined, asPeer, asClient), garbage, async (greeting, bytes) => {
       const attacker = await rawConnect(address);
       if (greeting !== undefined) attacker.send(greeting);
       attacker.send(bytes);
@@ -167,7 +167,7 @@ test('any payload with a matching checksum is either decoded or rejected', async
     fc.constant(encodeCalls([{ id: 1, payload: envelope }])),
   );
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(asPeer, asClient), kinds, payload, async (greeting, kind, bytes) => {
+    fc.property(fc.constantFrom(asPeer, asClient), kinds, payload, async (greeting, kind, bytes) => {
       const attacker = await rawConnect(address);
       attacker.send(greeting, frame(kind, bytes));
       attacker.socket.end();

@@ -17,7 +17,7 @@ beforeAll(async () => {
   await symlink(join(root, 'node_modules'), join(folder, 'node_modules'));
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
   await copyFile(join(root, 'examples/leveldb/accounts.ts'), join(folder, 'accounts.ts'));
-  const options = ['--noCheck', '--target', 'es2023', '--module', 'nodenext', 'accounts.ts'];
+  const options = ['--noCheck', '--target', 'es2026', '--module', 'nodenext', 'accounts.ts'];
   await execute(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), ...options], { cwd: folder });
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));

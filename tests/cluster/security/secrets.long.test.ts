@@ -119,7 +119,7 @@ test('the cluster token is not revealed to a server that is not a Raft node', as
   const remote = createServer((socket) => {
     socket
       .on('error', () => {})
-      .on('data', (bytes) => {
+      .on('data', (bytes: Buffer) => {
         heard.push(bytes);
         socket.destroy();
       });

@@ -43,7 +43,7 @@ export function issue(request: CertificateRequest, issuer?: Issuer): Issued {
   const lines = certificate.toString('base64').replaceAll(/.{64}(?=.)/g, '$&\n');
   return {
     cert: `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`,
-    key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
+    key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }),
   };
 }
 

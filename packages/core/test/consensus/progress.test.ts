@@ -19,8 +19,8 @@ const steps = fc.array(
 );
 
 describe('Progress', () => {
-  it('tracks in-flight messages, stays within the window, and returns to zero', () => {
-    fc.assert(
+  it('tracks in-flight messages, stays within the window, and returns to zero', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 20 }), steps, (start, all) => {
         const progress = new Progress(start + 1, 0, window);
         let highest = start;

@@ -41,8 +41,8 @@ function naiveVoteResult(configuration: Configuration, heard: ReadonlyMap<NodeId
 }
 
 describe('quorums (paper, sections 5.2 and 6)', () => {
-  it('quorumValue matches a naive implementation, including for joint configurations', () => {
-    fc.assert(
+  it('quorumValue matches a naive implementation, including for joint configurations', async () => {
+    await fc.assert(
       fc.property(configurations, values, (configuration, all) => {
         const value = (id: NodeId): number => all[Number(id) - 1] as number;
         expect(quorumValue(configuration, value)).toBe(naiveQuorumValue(configuration, value));
@@ -51,8 +51,8 @@ describe('quorums (paper, sections 5.2 and 6)', () => {
     );
   });
 
-  it('voteResult matches a naive implementation, including for joint configurations', () => {
-    fc.assert(
+  it('voteResult matches a naive implementation, including for joint configurations', async () => {
+    await fc.assert(
       fc.property(configurations, votes, (configuration, all) => {
         const heard = new Map<NodeId, boolean>();
         ids.forEach((id, position) => {
@@ -76,8 +76,8 @@ describe('quorums (paper, sections 5.2 and 6)', () => {
     expect(voteResult(configuration, new Map(['1', '4', '5'].map((id) => [id, true])))).toBe('pending');
   });
 
-  it('two quorums of the same configuration always overlap', () => {
-    fc.assert(
+  it('two quorums of the same configuration always overlap', async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(ids), (configuration, chosen) => {
         const rest = ids.filter((id) => !chosen.includes(id));
         const wins = (set: readonly NodeId[]): boolean =>

@@ -17,8 +17,8 @@ const actions = fc.array(
 );
 
 describe('RaftLog', () => {
-  it('matches an array model for any sequence of appends, truncations, writes and commits', () => {
-    fc.assert(
+  it('matches an array model for any sequence of appends, truncations, writes and commits', async () => {
+    await fc.assert(
       fc.property(
         fc.nat({ max: 30 }),
         fc.nat({ max: 3 }),

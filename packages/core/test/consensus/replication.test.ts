@@ -224,7 +224,7 @@ describe('log backtracking (paper, section 5.3)', () => {
     expect(rejections([...leader, 8], follower)).toBeLessThanOrEqual(4);
   });
 
-  it('takes at most one rejection for each term in which the logs differ, for random logs', () => {
+  it('takes at most one rejection for each term in which the logs differ, for random logs', async () => {
     const tail = (parity: number): fc.Arbitrary<Term[]> =>
       fc
         .array(fc.record({ term: fc.integer({ min: 1, max: 5 }), count: fc.integer({ min: 1, max: 20 }) }), {
@@ -233,7 +233,7 @@ describe('log backtracking (paper, section 5.3)', () => {
         .map((runs) =>
           runs.sort((a, b) => a.term - b.term).flatMap(({ term, count }) => repeat(count, 2 * term + parity)),
         );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: 10 }), tail(0), tail(1), (common, leaderTail, followerTail) => {
         const leaderTerms = new Set(leaderTail).size;
         const followerTerms = new Set(followerTail).size;

@@ -5,7 +5,7 @@ import { RetainedSize } from '../../src/consensus/retained-size.js';
 const LIMIT = 6400;
 const LARGEST = 1000;
 
-it('the size of the retained entries stays close to the limit for any sequence of appends, truncations and compactions', () => {
+it('the size of the retained entries stays close to the limit for any sequence of appends, truncations and compactions', async () => {
   const step = fc.oneof(
     {
       weight: 8,
@@ -37,7 +37,7 @@ it('the size of the retained entries stays close to the limit for any sequence o
       if (before >= first) expect(bytesOf(before + 1, end)).toBeGreaterThan(LIMIT - 3 * slack);
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 it('without a limit all entries may be retained', () => {

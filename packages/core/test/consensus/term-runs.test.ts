@@ -19,8 +19,8 @@ function runsOf({ base, terms }: { base: number; terms: readonly Term[] }): Term
 }
 
 describe('TermRuns', () => {
-  it('returns the term of every index', () => {
-    fc.assert(
+  it('returns the term of every index', async () => {
+    await fc.assert(
       fc.property(logs, (log) => {
         const runs = runsOf(log);
         expect(log.terms.map((_, position) => runs.at(log.base + position))).toEqual(log.terms);
@@ -29,8 +29,8 @@ describe('TermRuns', () => {
     );
   });
 
-  it('drops truncated entries and accepts new terms at their indexes', () => {
-    fc.assert(
+  it('drops truncated entries and accepts new terms at their indexes', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(), fc.array(fc.nat({ max: 2 }), { maxLength: 10 }), (log, cut, steps) => {
         const runs = runsOf(log);
         const kept = log.terms.slice(0, 1 + (cut % log.terms.length));
@@ -45,8 +45,8 @@ describe('TermRuns', () => {
     );
   });
 
-  it('lastIndexWithTermAtMost matches a linear search', () => {
-    fc.assert(
+  it('lastIndexWithTermAtMost matches a linear search', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(), fc.nat({ max: 12 }), (log, at, term) => {
         const index = log.base + (at % log.terms.length);
         let walk = index;
@@ -59,8 +59,8 @@ describe('TermRuns', () => {
     );
   });
 
-  it('remembers the terms of compacted entries', () => {
-    fc.assert(
+  it('remembers the terms of compacted entries', async () => {
+    await fc.assert(
       fc.property(logs, fc.array(fc.nat(), { maxLength: 3 }), fc.nat(), (log, cuts, end) => {
         const runs = runsOf(log);
         for (const cut of cuts.map((each) => each % log.terms.length).toSorted((a, b) => a - b))

@@ -44,7 +44,7 @@ function outcome(encode: () => unknown): unknown {
 }
 
 describe('the built-in codecs', () => {
-  test(`have the same text and the same errors with and without recursion (seed ${seed})`, () => {
+  test(`have the same text and the same errors with and without recursion (seed ${seed})`, async () => {
     const extents = fc.constantFrom('call', 'initial', 'state');
     const property = fc.property(trees, edits, extents, fc.boolean(), (tree, changes, extent, structured) => {
       const value = edited(tree, changes);
@@ -60,7 +60,7 @@ describe('the built-in codecs', () => {
       });
       expect(iterative).toBe(recursive);
     });
-    fc.assert(property, { seed, numRuns: isLong ? 20_000 : 1000 });
+    await fc.assert(property, { seed, numRuns: isLong ? 20_000 : 1000 });
   });
 
   test.each<[string, (inner: unknown) => unknown]>([

@@ -215,14 +215,14 @@ test('a deletion removes an object that logged commands have left on other membe
   for (const id of ids) expect(await t.run(t.node(id).read(['$keys']))).toEqual({ keys: [] });
 });
 
-test('the fast copy of a state agrees with the codec, or leaves the state to it', () => {
+test('the fast copy of a state agrees with the codec, or leaves the state to it', async () => {
   const filler = Array.from({ length: 70 }, (_, at) => [`k${at}`, at]);
   const dictionary = fc
     .jsonValue({ maxDepth: 1 })
     .map((value) => Object.fromEntries([...filler, ['__proto__', value]]));
   const anyTree = fc.oneof(trees, fc.jsonValue({ maxDepth: 3 }), dictionary);
   let copies = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyTree, edits, (tree, changes) => {
       const state = edited(tree, changes);
       const copy = copyPlainState(state);
@@ -237,10 +237,10 @@ test('the fast copy of a state agrees with the codec, or leaves the state to it'
   expect(copies).toBeGreaterThan(150);
 });
 
-test('a patch rebuilds any rearrangement of a text', () => {
+test('a patch rebuilds any rearrangement of a text', async () => {
   const block = fc.tuple(fc.constantFrom('a', 'ab', '😀', '😁', 'c"'), fc.nat(80));
   const text = fc.array(block).map((blocks) => blocks.map(([unit, count]) => unit.repeat(count)).join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(fc.oneof(text, fc.tuple(fc.nat(500), fc.nat(500)))), (old, parts) => {
       const next = parts.map((part) => (typeof part === 'string' ? part : old.slice(...part))).join('');
       expect(applyPatch(old, patchOf(old, next))).toBe(next);

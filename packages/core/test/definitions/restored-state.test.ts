@@ -69,7 +69,7 @@ test.for<[string, (state: State) => void, (state: State) => unknown, unknown]>([
   expect(ask(look)).toEqual([expected, expected]);
 });
 
-test('arbitrary data survives an encode and decode round trip', () => {
+test('arbitrary data survives an encode and decode round trip', async () => {
   const key = fc.oneof(fc.string(), fc.constantFrom('__proto__', 'constructor', 'toJSON', '\0', '0'));
   const text = fc.oneof(
     fc.string(),
@@ -77,7 +77,7 @@ test('arbitrary data survives an encode and decode round trip', () => {
   );
   const values = [fc.boolean(), fc.integer(), fc.double(), text, fc.constantFrom(null, undefined, -0, Number.NaN)];
   const data = fc.anything({ key, values, withNullPrototype: true, withSparseArray: true });
-  fc.assert(
+  await fc.assert(
     fc.property(data, (value) => {
       assert.deepEqual(decodeJson(encodeJson({ value }, 'state', 'state')), { value });
     }),

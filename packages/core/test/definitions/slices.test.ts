@@ -17,7 +17,7 @@ function outcome(encode: () => Uint8Array): string {
   }
 }
 
-test(`sliced and whole encodings have the same bytes and the same errors (seed ${seed})`, () => {
+test(`sliced and whole encodings have the same bytes and the same errors (seed ${seed})`, async () => {
   const kinds = new Set<string>();
   const property = fc.property(
     trees,
@@ -31,7 +31,7 @@ test(`sliced and whole encodings have the same bytes and the same errors (seed $
       kinds.add(whole[0]!);
     },
   );
-  fc.assert(property, { seed, numRuns: isLong ? 5000 : 1000 });
+  await fc.assert(property, { seed, numRuns: isLong ? 5000 : 1000 });
   expect([...kinds].toSorted()).toEqual(['\0', '\x01', '[', 't']);
 });
 
@@ -73,12 +73,12 @@ function valuesOf(state: unknown) {
   return { text };
 }
 
-test(`the values of two states are equal if only their sharing differs (seed ${seed})`, () => {
+test(`the values of two states are equal if only their sharing differs (seed ${seed})`, async () => {
   const property = fc.property(trees, trees, (a, b) => {
     expect(valuesOf([a, b, a])).toEqual(valuesOf([a, b, decodeJson(sliced(a))]));
     expect(valuesOf([a, b, a]).text === valuesOf([a, b, b]).text).toBe(sliced(a).equals(sliced(b)));
   });
-  fc.assert(property, { seed, numRuns: 500 });
+  await fc.assert(property, { seed, numRuns: 500 });
 });
 
 test('the values tell cycles apart, and sharing does not multiply the work', () => {

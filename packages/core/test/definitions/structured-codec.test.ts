@@ -8,7 +8,7 @@ import { liveAndRestored, scripted } from './support.js';
 const codec = structuredCodec();
 const roundTrip = <T>(value: T): T => codec.decode(codec.encode(value)) as T;
 
-test('any combination of the supported types is restored exactly', () => {
+test('any combination of the supported types is restored exactly', async () => {
   const text = fc.oneof(fc.string(), fc.constantFrom('__proto__', '\0Map', '\0bigint:1', '\x01', '\0#0', '\uD800'));
   const leaves = [fc.double(), text, fc.bigInt(), fc.date({ noInvalidDate: true }), fc.uint8Array()];
   const data = fc.anything({
@@ -19,7 +19,7 @@ test('any combination of the supported types is restored exactly', () => {
     withNullPrototype: true,
     withSparseArray: true,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(data, (value) => {
       const twice = [value, value];
       assert.deepEqual(roundTrip(value), value);

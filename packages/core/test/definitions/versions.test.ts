@@ -44,6 +44,7 @@ test.each([
   [{ version: 1, previous: single, migrate: async () => ({}) }, 'migrate is async'],
   [{ version: 1, previous: single, migrate: {} }, 'migrate'],
   [{ version: 1, alarm: { at: (): number => 0 } }, 'alarm.run'],
+  // oxlint-disable-next-line typescript/no-misused-promises -- this is the mistake under test
   [{ version: 1, alarm: { ...alarm, async run() {} } }, 'alarm.run is async'],
   [{ version: 1, commands: { $alarm() {} } }, 'reserved'],
   [{ version: 1, previous: single, codec: v8Codec() }, 'cannot change the codec'],

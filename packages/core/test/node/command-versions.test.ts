@@ -97,7 +97,7 @@ test.each(['entries', 'a snapshot'])(
     const { node } = await cluster.elect();
     expect(await endOf(node.propose('v2'))).toBe('done');
     if (way === 'a snapshot') expect(await endOf(node.snapshot())).toBe('done');
-    const old = await cluster.join('4', { commandVersions: undefined as never });
+    const old = await cluster.join('4', { commandVersions: undefined });
     const fatal: string[] = [];
     old.node.on('fatal', ({ error }) => void fatal.push(error.message));
     void node.changeMembership({ learners: ['4'] }).catch(() => 'it may not be committed in time');

@@ -8,13 +8,13 @@ interface Item {
   isCancelled: boolean;
 }
 
-test('returns due items in key order and skips canceled ones', () => {
+test('returns due items in key order and skips canceled ones', async () => {
   const step = fc.oneof(
     fc.record({ add: fc.nat({ max: 50 }) }),
     fc.record({ cancel: fc.nat() }),
     fc.record({ take: fc.nat({ max: 50 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const queue = new PriorityQueue<Item>(({ index }) => index);
       let waiting: Item[] = [];

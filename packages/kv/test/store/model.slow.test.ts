@@ -88,7 +88,7 @@ const event = fc.oneof(
 
 it('matches a naive model on replicas that restore snapshots at different points before and after the upgrade', async () => {
   const events = fc.array(event, { minLength: 40, maxLength: 100, size: 'max' });
-  const property = fc.asyncProperty(events, fc.nat(25), async (steps, upgradeAt) => {
+  const property = fc.property(events, fc.nat(25), async (steps, upgradeAt) => {
     const model = new Model();
     // The first replica never restores a snapshot, so it keeps its history.
     const replicas = [0, 1, 2].map(() => new Store({ isUpgraded: false })) as [Store, Store, Store];

@@ -135,7 +135,7 @@ describe.each(worlds)('with arbitrary server behavior (%s)', (_client, world) =>
       timeoutMs: fc.integer({ min: 1, max: 600 }),
       abortMs: fc.option(fc.nat(500)),
     });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.record({ a: names, b: names, c: names }),
       fc.array(call, { minLength: 1, maxLength: 8 }),
       fc.option(fc.nat(800)),

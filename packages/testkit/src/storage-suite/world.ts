@@ -164,7 +164,7 @@ export async function assertLog(storage: Storage, expected: readonly Entry[]): P
   if (!first || !last) return;
   const found: Entry[] = [];
   while (found.length < expected.length) {
-    const next = first.index + found.length;
+    const next: number = first.index + found.length;
     const some = await storage.entries(next, last.index, 100_000);
     assert.ok(some.length > 0, `entries from ${next} are missing`);
     found.push(...some);

@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events';
 import { status as Status } from '@grpc/grpc-js';
 import type { Server, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import type { Clock, Timer } from '@raft/core';
@@ -91,7 +92,7 @@ export class Health {
     const isFresh = this.#expiry !== undefined || this.#isClosed;
     if (call.request.service !== readinessName || isReady === undefined || isFresh) return respond();
     this.#waiting.add(respond);
-    call.on('cancelled', () => this.#waiting.delete(respond));
+    (call as EventEmitter).on('cancelled', () => this.#waiting.delete(respond));
     void this.#checkReadiness(isReady);
   }
 

@@ -233,6 +233,7 @@ test('commands and queries wait for an asynchronous upgraded', async () => {
   let isUpgrading = false;
   const { clock, node } = await startBank({
     commandVersions: { latest: 1, of: () => 0 },
+    // oxlint-disable-next-line typescript/no-misused-promises -- the node awaits it
     async upgraded() {
       isUpgrading = true;
       await opened;

@@ -6,10 +6,10 @@ import { randomLog, resultAt, SessionModel } from '../support/session-model.js';
 
 const hex = (blocks: Iterable<Uint8Array>): string => Buffer.concat([...blocks]).toString('hex');
 
-test('outcomes and snapshots match a simple model, for any batching, with restores and snapshots that are read late', () => {
+test('outcomes and snapshots match a simple model, for any batching, with restores and snapshots that are read late', async () => {
   const seeds = fc.noShrink(fc.noBias(fc.integer({ min: 1, max: 2 ** 31 - 2 })));
   const limits = fc.constantFrom(300, 4000, 50_000, MAX_RESULT_BYTES);
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, limits, fc.constantFrom(1, 2 ** 45), (seed, maxResultBytes, from) => {
       let state = seed;
       const below = (limit: number): number => (state = (state * 48_271) % (2 ** 31 - 1)) % Math.max(1, limit);

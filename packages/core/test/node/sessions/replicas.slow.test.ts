@@ -65,8 +65,8 @@ function logOf(all: readonly Step[]): Log {
   return log;
 }
 
-test('replicas agree regardless of how the log is split into batches', () => {
-  fc.assert(
+test('replicas agree regardless of how the log is split into batches', async () => {
+  await fc.assert(
     fc.property(steps, sizes, limits, (all, cuts, maxResultBytes) => {
       const { entries } = logOf(all);
       const [one, many] = [replica({ maxResultBytes }), replica({ maxResultBytes })];
@@ -78,8 +78,8 @@ test('replicas agree regardless of how the log is split into batches', () => {
   );
 });
 
-test('a replica restored from a snapshot continues like the one that took it', () => {
-  fc.assert(
+test('a replica restored from a snapshot continues like the one that took it', async () => {
+  await fc.assert(
     fc.property(steps, fc.nat(60), sizes, limits, (all, position, cuts, maxResultBytes) => {
       const { entries } = logOf(all);
       const at = Math.min(position, entries.length);
@@ -95,8 +95,8 @@ test('a replica restored from a snapshot continues like the one that took it', (
   );
 });
 
-test('no session command is applied twice, for any log', () => {
-  fc.assert(
+test('no session command is applied twice, for any log', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const { apply, applied } = replica();
       apply(logOf(all).entries);
@@ -107,8 +107,8 @@ test('no session command is applied twice, for any log', () => {
   );
 });
 
-test('a snapshot reflects the state when it started, even if entries are applied while it is read', () => {
-  fc.assert(
+test('a snapshot reflects the state when it started, even if entries are applied while it is read', async () => {
+  await fc.assert(
     fc.property(steps, fc.array(fc.nat(60), { maxLength: 3 }), limits, (all, places, maxResultBytes) => {
       const { entries } = logOf(all);
       const one = replica({ maxResultBytes });

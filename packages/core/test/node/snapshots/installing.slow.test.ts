@@ -68,7 +68,7 @@ test('the current configuration is part of the snapshot, and is restored from it
   await cluster.clock.advance(1000);
   const { membership } = leader.node.status();
   expect(cluster.member('3').node.status().membership).toEqual(membership);
-  const again = await cluster.recreate('3', { bootstrap: undefined as never });
+  const again = await cluster.recreate('3', { bootstrap: undefined });
   await again.node.start();
   expect(again.node.status().membership).toEqual(membership);
   expect(texts(again).length).toBeGreaterThan(10);
