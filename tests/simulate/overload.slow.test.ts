@@ -95,6 +95,42 @@ describe.each(['commands', 'rows'] as const)("with replicate: '%s'", (replicate)
   );
 });
 
+describe('a caller that gets no result at all recovers', () => {
+  const stall = [{ kind: 'diskStall', atMs: 1000, forMs: 4000 }] as const;
+  const retrying = { arrivals: rate(6), deadlineMs: 1000, attempts: 3, retryAfterMs: 200 };
+  test.each([
+    [
+      'from a stall at 60% of the capacity, if its signals time out',
+      'rows',
+      { ...retrying, via: 'app', deadline: 'signal' },
+      stall,
+    ],
+    [
+      "from a stall at 60% of the capacity, if it is a node's session",
+      'commands',
+      { ...retrying, via: 'session' },
+      stall,
+    ],
+    [
+      'from 150% of the capacity, if a client aborts its calls',
+      'rows',
+      { via: 'app', arrivals: rate(15), deadline: 'abort', deadlineMs: 2000 },
+      [],
+    ],
+    [
+      'from 150% of the capacity, if a node aborts its calls',
+      'commands',
+      { via: 'node', arrivals: rate(15), deadline: 'abort', deadlineMs: 2000 },
+      [],
+    ],
+  ] as const)('%s', async (_, replicate, caller, disturbances) => {
+    const callers = [{ ...caller, member: 1, commandMs: 100 }];
+    const [attempts] = await runWorkload({ replicate, durationMs: 40_000, callers, disturbances });
+    const results = attempts!.filter(({ endedAt, error }) => endedAt >= 30_000 && endedAt < 40_000 && !error);
+    expect(results.length).toBeGreaterThanOrEqual(55);
+  });
+});
+
 test('a load slightly above the capacity causes no further timeouts once it is recognized', async () => {
   const callers = [{ via: 'node', commandMs: 100, arrivals: rate(12) }] as const;
   const [attempts] = await runWorkload({ replicate: 'commands', durationMs: 120_000, callers });

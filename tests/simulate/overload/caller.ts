@@ -59,7 +59,7 @@ export class Caller {
   /** Returns whether the job has succeeded. */
   async job(commandMs: number = this.#drawCommandMs()): Promise<boolean> {
     const { loop, target } = this.#endpoint;
-    const { attempts = 1, retryAfterMs = 0 } = this.plan;
+    const { attempts = 1, retryAfterMs = 0, hasJitter } = this.plan;
     const job = ++this.#jobs;
     for (let attempt = 1; ; attempt++) {
       const id = `${this.#name}/${job}/${attempt}`;
@@ -70,7 +70,7 @@ export class Caller {
       );
       this.attempts.push({ id, startedAt, endedAt: loop.now() - this.#startedAt, error });
       if (error === undefined || attempt === attempts) return error === undefined;
-      await loop.sleep(retryAfterMs);
+      await loop.sleep(retryAfterMs * (hasJitter ? this.#rng.between(0.5, 1.5) : 1));
     }
   }
 
@@ -83,16 +83,20 @@ export class Caller {
 
   #optionsOf(job: number): CallOptions {
     const { deadline, deadlineMs: timeoutMs = 5000 } = this.plan;
-    if (deadline === 'signal') return { timeoutMs: Math.max(5000, 2 * timeoutMs), signal: this.#timeout(timeoutMs) };
+    if (deadline === 'signal' || deadline === 'abort') {
+      const signal = this.#abortAfter(timeoutMs, deadline === 'signal' ? 'TimeoutError' : 'AbortError');
+      return { timeoutMs: Math.max(5000, 2 * timeoutMs), signal };
+    }
     if (deadline === 'cancelable') return { timeoutMs, signal: new AbortController().signal };
-    return deadline === 'mixed' && job % 5 === 0 ? { timeoutMs, signal: this.#timeout(timeoutMs / 4) } : { timeoutMs };
+    return deadline === 'mixed' && job % 5 === 0
+      ? { timeoutMs, signal: this.#abortAfter(timeoutMs / 4, 'TimeoutError') }
+      : { timeoutMs };
   }
 
-  /** Like `AbortSignal.timeout`, in virtual time. */
-  #timeout(ms: number): AbortSignal {
+  #abortAfter(ms: number, name: 'TimeoutError' | 'AbortError'): AbortSignal {
     const { loop } = this.#endpoint;
     const controller = new AbortController();
-    loop.setTimer(loop.now() + ms, () => controller.abort(new DOMException('timed out', 'TimeoutError')));
+    loop.setTimer(loop.now() + ms, () => controller.abort(new DOMException('gave up', name)));
     return controller.signal;
   }
 }

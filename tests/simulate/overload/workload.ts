@@ -22,13 +22,16 @@ export interface CallerPlan {
   /** Default 5000. */
   readonly deadlineMs?: number;
   /**
-   * How the calls state their deadline. `cancelable` adds a signal that never fires. `mixed` gives every fifth job a signal with
-   * a quarter of the time. Default `timeoutMs`.
+   * How the calls state their deadline. `signal` is `AbortSignal.timeout`, and `abort` is a plain signal, like that of an HTTP
+   * request. `cancelable` adds a signal that never fires. `mixed` gives every fifth job a signal with a quarter of the time.
+   * Default `timeoutMs`.
    */
-  readonly deadline?: 'timeoutMs' | 'signal' | 'cancelable' | 'mixed';
+  readonly deadline?: 'timeoutMs' | 'signal' | 'abort' | 'cancelable' | 'mixed';
   /** Default 1. */
   readonly attempts?: number;
   readonly retryAfterMs?: number;
+  /** Whether each pause before a retry is 50% to 150% of `retryAfterMs`. */
+  readonly hasJitter?: boolean;
 }
 
 export type Disturbance = { readonly atMs: number; readonly forMs: number } & (
