@@ -122,7 +122,7 @@ async function write({ node, kv, app }, phase) {
   await revoked.revoke();
   await propose({ renewLeases: { ids: [lease.id] } });
   for (const waiter of ['a', 'b']) await propose({ grantLease: { ttlMs, lock: bytes('lock'), owner: waiter } });
-  await kv.once(name('once'), () => 'done');
+  await kv.once(name('once'), () => 'done', { rememberMs: 604_800_000 });
 
   const session = { id: await node.registerSession(), sequence: 1 };
   const result = await node.propose(encodeCompareAndSet(name('session'), { absent: true }, 'x'), { session });

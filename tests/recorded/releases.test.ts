@@ -115,7 +115,7 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
       const locks = await kv.locks();
       for (const phase of ['snapshot', 'log']) {
         expect((await kv.listPage(`${phase}/ttl`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
-        expect(await kv.once(`${phase}/once`, () => 'again')).toEqual({ ran: false });
+        expect(await kv.once(`${phase}/once`, () => 'again', { rememberMs: Infinity })).toEqual({ ran: false });
         if (release.commandVersion >= 3)
           expect((await kv.listPage(`${phase}/renewed`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
         if (!hasVersion2) continue;

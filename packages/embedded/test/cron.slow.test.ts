@@ -193,9 +193,9 @@ it.each([
 it('once records who ran a job, and a failure without marking the job as done', async () => {
   const { cluster, sleep } = await scene();
   const { client } = cluster.connect({ owner: 'a' });
-  watch(client.once('job', () => Promise.reject(new Error('boom'))));
+  watch(client.once('job', () => Promise.reject(new Error('boom')), { rememberMs: Infinity }));
   await cluster.advance(100);
-  expect(await cluster.run(client.once('job', () => sleep(50)))).toMatchObject({ ran: true });
+  expect(await cluster.run(client.once('job', () => sleep(50), { rememberMs: Infinity }))).toMatchObject({ ran: true });
   const { items } = await cluster.run(
     listOnceRuns((prefix, after, limit) => client.listPage(prefix, { after, limit }), 9),
   );

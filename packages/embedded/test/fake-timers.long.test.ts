@@ -64,7 +64,7 @@ describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (na
         });
         expect(isHeld()).toBe(true);
       });
-      expect(await last.kv.once('job', () => 'done')).toEqual({ ran: true, result: 'done' });
+      expect(await last.kv.once('job', () => 'done', { rememberMs: Infinity })).toEqual({ ran: true, result: 'done' });
 
       await last.kv.set('short-lived', '', { ttlMs: 100 });
       while ((await first.kv.get('short-lived')) !== undefined) await sleep(20);

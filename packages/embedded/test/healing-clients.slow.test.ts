@@ -53,7 +53,7 @@ async function startCluster(survivorRole: string) {
 /** Starts one of everything that outlives a call. Returns a function that checks them after the cluster has healed. */
 async function useClient({ kv, cron }: Awaited<ReturnType<typeof connectCluster>>, name: string) {
   const { revision } = await kv.set(`${name}/kept`, 'before');
-  await kv.once(name, () => {}, { ttlMs });
+  await kv.once(name, () => {}, { rememberMs: Infinity, ttlMs });
   const mirror = await kv.mirror(`${name}/`);
   const gap = (async () => {
     for await (const _ of kv.watch({ key: `${name}/watched` }));
@@ -70,7 +70,7 @@ async function useClient({ kv, cron }: Awaited<ReturnType<typeof connectCluster>
     await aborted(held.signal);
     expect(await waiter).toBe(true);
     await expect.poll(() => Math.min(tokens.leader, tokens.cron), patiently).toBeGreaterThan(oldLastIndex);
-    expect(await kv.once(name, () => {})).toEqual({ ran: false });
+    expect(await kv.once(name, () => {}, { rememberMs: Infinity })).toEqual({ ran: false });
     // The holder has stopped, so its TTL of an hour no longer matters.
     expect(await kv.withLock(name, () => 'ran', { ttlMs, ...limits })).toBe('ran');
     await expect(kv.lock(name, { ttlMs: 60_000, timeoutMs: 2000 })).rejects.toThrow('whose holder may be running');

@@ -10,11 +10,11 @@ it('runs without peers, an id or a port, and keeps its data across a restart', a
   const directory = await temporaryDirectory();
   const before = listeners();
   const first = await start({ directory });
-  expect(await first.kv.once('job', () => 'done')).toEqual({ ran: true, result: 'done' });
+  expect(await first.kv.once('job', () => 'done', { rememberMs: Infinity })).toEqual({ ran: true, result: 'done' });
   expect(listeners()).toBeLessThanOrEqual(before);
   await first.close();
   const second = await start({ directory });
-  expect(await second.kv.once('job', () => 'done')).toEqual({ ran: false });
+  expect(await second.kv.once('job', () => 'done', { rememberMs: Infinity })).toEqual({ ran: false });
 });
 
 it("refuses a single node's directory with peers, and leaves the data usable", async () => {

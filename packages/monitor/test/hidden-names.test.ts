@@ -29,9 +29,9 @@ it('hides names from the network unless it has tokens or is insecure', async () 
   onTestFinished(() => cluster.close());
   await cluster.ready();
   await cluster.kv.lock('secret_lock');
-  await expect(cluster.kv.once('secret_job', () => Promise.reject(new Error('secret_error')))).rejects.toThrow(
-    'secret_error',
-  );
+  await expect(
+    cluster.kv.once('secret_job', () => Promise.reject(new Error('secret_error')), { rememberMs: Infinity }),
+  ).rejects.toThrow('secret_error');
 
   async function read(options: MonitorOptions, headers: Record<string, string>): Promise<string[]> {
     const address = await listen(monitor(cluster, { showNames: true, ...options }));

@@ -91,7 +91,9 @@ test('shows the pattern and the last error of a job that has recovered, escaped 
 
 test('hides the error of once without showNames', async () => {
   const { kv, overview, event } = await start();
-  await expect(kv.once('migrate', async () => Promise.reject(new Error('secret')))).rejects.toThrow('secret');
+  await expect(
+    kv.once('migrate', async () => Promise.reject(new Error('secret')), { rememberMs: Infinity }),
+  ).rejects.toThrow('secret');
   expect((await overview()).jobs).toMatchObject([{ isFailing: true }]);
   expect(await event()).not.toMatch(/secret|migrate/);
 });
@@ -105,11 +107,13 @@ test('shows a requested run as due now', async () => {
 
 test('reports a failed run of once until it succeeds', async () => {
   const { kv, overview, metrics } = await start({ showNames: true });
-  await expect(kv.once('migrate', async () => Promise.reject(new Error('secret')))).rejects.toThrow('secret');
+  await expect(
+    kv.once('migrate', async () => Promise.reject(new Error('secret')), { rememberMs: Infinity }),
+  ).rejects.toThrow('secret');
   expect((await overview()).jobs).toMatchObject([
     { name: 'migrate', isFailing: true, lastError: { text: 'Error: secret' } },
   ]);
-  await kv.once('migrate', () => {});
+  await kv.once('migrate', () => {}, { rememberMs: Infinity });
   await expect.poll(async () => (await overview()).jobs).toEqual([]);
   expect(await metrics()).toContain('\nraft_kv_failed_runs_total 1\n');
 });

@@ -61,7 +61,7 @@ void repeat(
   () => Math.max(0, 1000 * nextSecond - Date.now()),
   () => {
     const second = nextSecond++;
-    kv.once(`tick/${second}`, () => report('run', { second }), lock).then(
+    kv.once(`tick/${second}`, () => report('run', { second }), { rememberMs: Infinity, ...lock }).then(
       ({ ran }) => ran && report('recorded', { second }),
       failed,
     );

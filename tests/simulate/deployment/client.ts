@@ -109,7 +109,7 @@ export class Client {
     // This call has no time bound, because it may have to wait for another client.
     const name = `once ${Math.floor(agenda.now / 20_000)}`;
     const job = (): void => jobs.started(name, this);
-    track('once', Infinity, this.kv.once(name, job, { ...options, ifInterrupted: 'skip' }));
+    track('once', Infinity, this.kv.once(name, job, { rememberMs: 604_800_000, ...options, ifInterrupted: 'skip' }));
   }
 
   async write(timeoutMs?: number): Promise<void> {

@@ -13,11 +13,15 @@ describe.each(modes({ alone: 'thread', mixed: 'plain' }))('$name', ({ start }) =
     await b.kv.lock('taken');
     const waiting = a.kv.lock('taken', { ttlMs: forever }).catch((error: unknown) => error);
     await untilWaiting(b, 'taken', 1);
-    const outcome = await a.kv.once('job', async () => {
-      void a.close();
-      await aborted(elected);
-      await a.kv.set('checkpoint', 'saved');
-    });
+    const outcome = await a.kv.once(
+      'job',
+      async () => {
+        void a.close();
+        await aborted(elected);
+        await a.kv.set('checkpoint', 'saved');
+      },
+      { rememberMs: Infinity },
+    );
     await a.close();
     expect([outcome, await waiting]).toMatchObject([{ ran: true }, { code: 'RAFT_ABORTED' }]);
     expect(await b.kv.locks()).toMatchObject([{ name: 'taken', waiters: 0 }]);
@@ -27,7 +31,7 @@ describe.each(modes({ alone: 'thread', mixed: 'plain' }))('$name', ({ start }) =
     await a.stopMachine();
     const restarted = await cluster.start('a');
     expect([await read(restarted, 'instance'), await read(restarted, 'checkpoint')]).toEqual([undefined, 'saved']);
-    expect(await restarted.kv.once('job', () => {})).toEqual({ ran: false });
+    expect(await restarted.kv.once('job', () => {}, { rememberMs: Infinity })).toEqual({ ran: false });
   });
 
   it.concurrent('close aborts jobs after closeGraceMs, and another instance repeats the cron run', async () => {

@@ -2,7 +2,7 @@ import type { CronContext } from '@raft/embedded';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { manualJob } from '../../../../tests/support/jobs.js';
 import { type Instance, modes } from './modes.js';
-import { everySecond, increasing, untilLogged, untilWaiting } from './support.js';
+import { everySecond, forever, increasing, invalid, untilLogged, untilWaiting } from './support.js';
 
 describe.each(modes({ alone: 'connectCluster', mixed: 'shared' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
@@ -11,23 +11,50 @@ describe.each(modes({ alone: 'connectCluster', mixed: 'shared' }))('$name', ({ s
   describe.concurrent('once', () => {
     it('runs one of several concurrent callers, and again after its record is deleted', async () => {
       let runs = 0;
-      const call = ({ kv }: Instance) => kv.once('many', () => ++runs);
+      const call = ({ kv }: Instance) => kv.once('many', () => ++runs, { rememberMs: Infinity });
       const results = await Promise.all([a, b, c, a].map(call));
       expect(results.filter(({ ran }) => ran)).toEqual([{ ran: true, result: 1 }]);
       await b.kv.delete('__once/many');
       expect([await call(a), await call(c)]).toEqual([{ ran: true, result: 2 }, { ran: false }]);
     });
 
+    it('requires rememberMs, and does not run the job without it', async () => {
+      const job = vi.fn<() => void>();
+      const error = { ...invalid, message: expect.stringContaining('once requires rememberMs') };
+      // @ts-expect-error -- The options are required.
+      await expect(a.kv.once('unspecified', job)).rejects.toMatchObject(error);
+      // @ts-expect-error -- So is `rememberMs`.
+      await expect(b.kv.once('unspecified', job, { ifInterrupted: 'skip' })).rejects.toMatchObject(error);
+      expect(job).not.toHaveBeenCalled();
+    });
+
+    it('keeps a record forever with Infinity, or after it is written again without a TTL', async () => {
+      await a.kv.once('permanent', () => {}, { rememberMs: Infinity });
+      expect(await b.kv.ttl('__once/permanent')).toBe(Infinity);
+      await c.kv.once('kept', () => {}, { rememberMs: forever });
+      const { value, revision } = (await a.kv.get('__once/kept'))!;
+      await a.kv.set('__once/kept', value, { ifRevision: revision });
+      expect(await b.kv.ttl('__once/kept')).toBe(Infinity);
+      expect(await b.kv.once('kept', () => {}, { rememberMs: Infinity })).toEqual({ ran: false });
+    });
+
     it('runs again after rememberMs', async () => {
       await a.kv.once('forgotten', () => {}, { rememberMs: 100 });
-      await vi.waitFor(async () => expect(await b.kv.once('forgotten', () => {})).toMatchObject({ ran: true }));
+      await vi.waitFor(async () =>
+        expect(await b.kv.once('forgotten', () => {}, { rememberMs: Infinity })).toMatchObject({ ran: true }),
+      );
     });
 
     for (const ifInterrupted of ['retry', 'skip'] as const) {
       it(`rejects with the job's error, and then follows ifInterrupted: ${ifInterrupted}`, async () => {
-        const call = a.kv.once(ifInterrupted, () => Promise.reject(new Error('broken')), { ifInterrupted });
+        const call = a.kv.once(ifInterrupted, () => Promise.reject(new Error('broken')), {
+          rememberMs: Infinity,
+          ifInterrupted,
+        });
         await expect(call).rejects.toThrow('broken');
-        expect(await c.kv.once(ifInterrupted, () => {})).toMatchObject({ ran: ifInterrupted === 'retry' });
+        expect(await c.kv.once(ifInterrupted, () => {}, { rememberMs: Infinity })).toMatchObject({
+          ran: ifInterrupted === 'retry',
+        });
       });
     }
   });

@@ -23,8 +23,8 @@ describe.each(applicable)('$name', ({ start }) => {
     }
     expect(await a.kv.withLock('lock', () => 'held')).toBe('held');
     expect(await a.kv.withLock('semaphore', () => 'held', { permits: 2 })).toBe('held');
-    expect(await a.kv.once('migrate', () => {})).toMatchObject({ ran: true });
-    expect(await b.kv.once('migrate', () => {})).toEqual({ ran: false });
+    expect(await a.kv.once('migrate', () => {}, { rememberMs: Infinity })).toMatchObject({ ran: true });
+    expect(await b.kv.once('migrate', () => {}, { rememberMs: Infinity })).toEqual({ ran: false });
 
     // Jobs that are due together write their records in one transaction.
     const runs = [0, 0, 0];

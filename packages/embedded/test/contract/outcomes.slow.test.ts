@@ -51,9 +51,11 @@ describe.each(modes({ alone: 'shared', mixed: 'thread' }))('$name', ({ start }) 
     });
 
     it('once reports that outcome, and remembers only a completed run', async () => {
-      const result = await a.kv.once(name, jobUnder(`__once/${name}`), options).catch((error: unknown) => error);
+      const result = await a.kv
+        .once(name, jobUnder(`__once/${name}`), { rememberMs: Infinity, ...options })
+        .catch((error: unknown) => error);
       expect(result).toMatchObject({ completed: { ran: true }, failed: broken, interrupted: lost }[outcome]);
-      expect(await b.kv.once(name, () => {})).toMatchObject({ ran: outcome !== 'completed' });
+      expect(await b.kv.once(name, () => {}, { rememberMs: Infinity })).toMatchObject({ ran: outcome !== 'completed' });
     });
 
     it('withLock passes on the result or error, unless the lock was lost', async () => {
@@ -88,7 +90,7 @@ describe.each(modes({ alone: 'shared', mixed: 'thread' }))('$name', ({ start }) 
       cron: (job, onError) => b.cron('first tenant', everySecond, job, { onError }),
       otherCron: (job, onError) => b.cron('second tenant', everySecond, job, { onError }),
       election: (job, onError) => b.kv.whileLeader('third tenant', job, { onError }),
-      once: (job, onError) => b.kv.once('tenant', job).catch(onError),
+      once: (job, onError) => b.kv.once('tenant', job, { rememberMs: Infinity }).catch(onError),
       withLock: (job, onError) => b.kv.withLock('tenant', job).catch(onError),
     };
     const check = async ([name, register]: [string, Register]): Promise<void> => {

@@ -34,7 +34,7 @@ const kinds = {
     return async () => (await record()).totals.completed > 0;
   },
   once(cluster: VirtualCluster, { client }: TestClient, job: (context: JobContext) => unknown) {
-    const call = watch(client.once('job', job, { ttlMs }));
+    const call = watch(client.once('job', job, { rememberMs: Infinity, ttlMs }));
     return async () => {
       const isRecorded = (await cluster.run(cluster.connect().client.get('__once/job'))) !== undefined;
       expect(call.code).toBe(isRecorded ? 'done' : 'RAFT_LEASE_LOST');
@@ -166,9 +166,9 @@ describe('a stale holder', () => {
     const cluster = await virtualCluster();
     const [stale, successor] = [cluster.connect({ owner: 'stale' }), cluster.connect({ owner: 'successor' })];
     const manual = manualJob();
-    const call = watch(stale.client.once('job', manual.job, { ttlMs }));
+    const call = watch(stale.client.once('job', manual.job, { rememberMs: Infinity, ttlMs }));
     await cluster.advance(10);
-    const next = watch(successor.client.once('job', () => 2));
+    const next = watch(successor.client.once('job', () => 2, { rememberMs: Infinity }));
     await loseLock(cluster, stale);
     const before = await cluster.run(successor.client.get('__once/job'));
     manual.finish();

@@ -20,23 +20,23 @@ async function connected() {
 describe('once', () => {
   async function done() {
     const setup = await connected();
-    await setup.cluster.run(setup.client.once('job', () => {}));
+    await setup.cluster.run(setup.client.once('job', () => {}, { rememberMs: Infinity }));
     return setup;
   }
 
   it('writes three entries for a new job, and none for a job that is done', async () => {
     const { cluster, connection, client } = await done();
     expect(takeRequests(connection)).toEqual(['get', 'grantLease', 'get', 'transaction', 'revokeLease']);
-    expect(await cluster.run(client.once('job', () => {}))).toEqual({ ran: false });
+    expect(await cluster.run(client.once('job', () => {}, { rememberMs: Infinity }))).toEqual({ ran: false });
     expect(takeRequests(connection)).toEqual(['get']);
   });
 
   it('waits for a run that was recorded before it started', async () => {
     const { cluster, client } = await connected();
     const manual = manualJob();
-    watch(client.once('job', manual.job, { ifInterrupted: 'skip' }));
+    watch(client.once('job', manual.job, { rememberMs: Infinity, ifInterrupted: 'skip' }));
     await cluster.advance(10);
-    const second = watch(client.once('job', () => {}));
+    const second = watch(client.once('job', () => {}, { rememberMs: Infinity }));
     await cluster.advance(50);
     expect(second.code).toBe('pending');
     manual.finish();
@@ -51,10 +51,10 @@ describe('once', () => {
     closing.setConnected(false);
     const controller = new AbortController();
     const calls = [
-      open.client.once('job', () => {}, { ttlMs: 100 }),
-      open.client.once('job', () => {}, { timeoutMs: 300 }),
-      open.client.once('job', () => {}, { signal: controller.signal }),
-      closing.client.once('job', () => {}),
+      open.client.once('job', () => {}, { rememberMs: Infinity, ttlMs: 100 }),
+      open.client.once('job', () => {}, { rememberMs: Infinity, timeoutMs: 300 }),
+      open.client.once('job', () => {}, { rememberMs: Infinity, signal: controller.signal }),
+      closing.client.once('job', () => {}, { rememberMs: Infinity }),
     ].map((call) => watch(call));
     await cluster.advance(290);
     expect(calls.map(({ code }) => code)).toEqual(['pending', 'pending', 'pending', 'pending']);
@@ -69,14 +69,14 @@ describe('once', () => {
 
   it('rejects for a job that is done if its signal has already aborted', async () => {
     const { cluster, client } = await done();
-    const call = cluster.run(client.once('job', () => {}, { signal: AbortSignal.abort() }));
+    const call = cluster.run(client.once('job', () => {}, { rememberMs: Infinity, signal: AbortSignal.abort() }));
     await expect(call).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
   });
 
   it('runs the job again in a cluster that has lost the record', async () => {
     const { cluster, client } = await done();
     await cluster.restartEmpty();
-    expect(await cluster.run(client.once('job', () => 2))).toEqual({ ran: true, result: 2 });
+    expect(await cluster.run(client.once('job', () => 2, { rememberMs: Infinity }))).toEqual({ ran: true, result: 2 });
   });
 });
 

@@ -11,7 +11,7 @@ async function runningOnce(clientOptions: Partial<KvClientOptions> = {}, options
   const cluster = await virtualCluster();
   const connection = cluster.connect({ timeoutMs: 200, ...clientOptions });
   const manual = manualJob();
-  const call = watch(connection.client.once('job', manual.job, { ttlMs: 3000, ...options }));
+  const call = watch(connection.client.once('job', manual.job, { rememberMs: Infinity, ttlMs: 3000, ...options }));
   await cluster.advance(10);
   expect(manual.runs).toHaveLength(1);
   return { cluster, connection, manual, call };
@@ -21,7 +21,7 @@ describe('once', () => {
   it("records a job that ends during an outage longer than the client's timeout, even if its caller aborts", async () => {
     const controller = new AbortController();
     const { cluster, connection, manual, call } = await runningOnce({}, { signal: controller.signal });
-    const waiter = watch(cluster.connect().client.once('job', () => {}));
+    const waiter = watch(cluster.connect().client.once('job', () => {}, { rememberMs: Infinity }));
     connection.setConnected(false);
     manual.finish();
     await cluster.advance(1000);
@@ -66,7 +66,9 @@ describe('once', () => {
     const cluster = await virtualCluster();
     const connection = cluster.connect({ timeoutMs: 200 });
     connection.losesResponse = ({ body }) => body === type && connection.sent.some(({ grantLease }) => grantLease);
-    const call = watch(connection.client.once('job', () => 7, { ttlMs: 3000, ifInterrupted: 'skip' }));
+    const call = watch(
+      connection.client.once('job', () => 7, { rememberMs: Infinity, ttlMs: 3000, ifInterrupted: 'skip' }),
+    );
     await cluster.advance(600);
     expect(call.code).toBe('pending');
     connection.losesResponse = () => false;
@@ -104,7 +106,7 @@ it.each(['RAFT_STORAGE_FULL', 'RAFT_MEMORY_FULL'] as const)(
       else if (request.transaction) answer({ transaction: { succeeded: true, results: [{ get: {} }] } });
       else answer({ [request.body!]: {} });
     });
-    const call = watch(client.once('job', () => 7));
+    const call = watch(client.once('job', () => 7, { rememberMs: Infinity }));
     await clock.advance(8000);
     expect([call.value, refusals, clock.timers]).toEqual([{ ran: true, result: 7 }, { record: -1, release: -1 }, 0]);
   },
@@ -123,7 +125,7 @@ it('lets the caller of once abort while the cluster is full, and still records t
     else answer({ [request.body!]: {} });
   });
   const controller = new AbortController();
-  const call = watch(client.once('job', () => 7, { signal: controller.signal }));
+  const call = watch(client.once('job', () => 7, { rememberMs: Infinity, signal: controller.signal }));
   await clock.advance(3000);
   controller.abort();
   await clock.advance(1100);

@@ -213,18 +213,18 @@ describe('once', () => {
   it('runs again on the same client after its record is deleted', async () => {
     const { connect, run } = await virtualCluster();
     const { client } = connect();
-    await run(client.once('job', () => 1));
+    await run(client.once('job', () => 1, { rememberMs: Infinity }));
     await run(client.delete('__once/job'));
-    expect(await run(client.once('job', () => 2))).toEqual({ ran: true, result: 2 });
+    expect(await run(client.once('job', () => 2, { rememberMs: Infinity }))).toEqual({ ran: true, result: 2 });
   });
 
   it('records a job that completes while its client is disposed of', async () => {
     const cluster = await virtualCluster();
     const { client } = cluster.connect();
     const manual = manualJob();
-    const first = watch(client.once('job', manual.job, { ttlMs: 1000 }));
+    const first = watch(client.once('job', manual.job, { rememberMs: Infinity, ttlMs: 1000 }));
     await cluster.advance(10);
-    const second = watch(cluster.connect().client.once('job', () => {}));
+    const second = watch(cluster.connect().client.once('job', () => {}, { rememberMs: Infinity }));
     void client[Symbol.asyncDispose]();
     await cluster.advance(3000);
     manual.finish();
@@ -257,7 +257,12 @@ describe('once', () => {
         const manual = manualJob();
         const controller = new AbortController();
         const interrupted = watch(
-          first.once('job', manual.job, { ifInterrupted, ttlMs: 1000, signal: controller.signal }),
+          first.once('job', manual.job, {
+            rememberMs: Infinity,
+            ifInterrupted,
+            ttlMs: 1000,
+            signal: controller.signal,
+          }),
         );
         await cluster.advance(10);
         if (how === 'dies') first.close();
@@ -271,7 +276,9 @@ describe('once', () => {
         manual.finish();
         await cluster.advance(10);
         expect(interrupted.error).toBeInstanceOf(Error);
-        expect(await cluster.run(second.once('job', () => {}, { ifInterrupted }))).toMatchObject({ ran });
+        expect(await cluster.run(second.once('job', () => {}, { rememberMs: Infinity, ifInterrupted }))).toMatchObject({
+          ran,
+        });
       },
     );
   });

@@ -73,7 +73,7 @@ describe('a new cluster', () => {
     const cluster = await clusterWithPredecessor();
     const { client } = cluster.connect();
     const calls = [
-      watch(client.once('short', () => {}, { ttlMs: 2000 })),
+      watch(client.once('short', () => {}, { rememberMs: Infinity, ttlMs: 2000 })),
       watch(client.withLock('semaphore', () => {}, { ttlMs, permits: 3 })),
       watch(client.withLock('long', () => {}, { ttlMs: 3_600_000 })),
     ];

@@ -49,7 +49,7 @@ const newCalls = Object.entries<Call>({
   revokeLease: (client, options) => client.revokeLease(1, options),
   withLock: (client, options) => client.withLock('l', job, options),
   tryWithLock: (client, options) => client.tryWithLock('l', job, options),
-  once: (client, options) => client.once('l', job, options),
+  once: (client, options) => client.once('l', job, { rememberMs: Infinity, ...options }),
   whileLeader: (client, options: object) =>
     new Promise((_, onError) => void client.whileLeader('l', job, { ...options, onError })),
 });
@@ -101,7 +101,10 @@ describe('invalid arguments', () => {
     ['invalid ttlMs 30', (client) => client.lease({ ttlMs: 30 })],
     ['invalid lock name', (client) => client.withLock('', job)],
     ['invalid job', (client) => client.withLock('l', {} as never)],
-    ['invalid ifInterrupted', (client) => client.once('l', job, { ifInterrupted: 'never' as never })],
+    [
+      'invalid ifInterrupted',
+      (client) => client.once('l', job, { rememberMs: Infinity, ifInterrupted: 'never' as never }),
+    ],
   ])('%s', async (message, call) => {
     await expect(call(world().client)).rejects.toMatchObject({
       code: 'RAFT_INVALID_ARGUMENT',
