@@ -76,7 +76,10 @@ export class JobRecords {
     return this.#failedKeys.flatMap((key) => {
       const record = this.#onceRecord(key);
       if (record?.outcome !== 'failed') return [];
-      return { key: key.endsWith(failedSuffix) ? key.slice(0, -failedSuffix.length) : key, record };
+      if (!key.endsWith(failedSuffix)) return { key, record };
+      const marker = key.slice(0, -failedSuffix.length);
+      // A permanent record of a later run does not reach `written`.
+      return this.#store.map.get(marker) === undefined ? { key: marker, record } : [];
     });
   }
 
