@@ -99,8 +99,7 @@ function runTests(files, title) {
     '--bail=1',
     ...(title === undefined ? [] : [`--testNamePattern=${title}`]),
     // Only the mutated file changes between runs, and transforming the others would take most of the time.
-    '--experimental.fsModuleCache',
-    `--experimental.fsModuleCachePath=${join(copy, 'reports/modules')}`,
+    `--fsModuleCachePath=${join(copy, 'reports/modules')}`,
     ...files,
   ];
   const env = { ...process.env, RAFT_LONG: undefined, RAFT_SEED: undefined, CONTRACT_MODES: undefined };

@@ -9,11 +9,12 @@ if (!/^https?:\/\//.test(registry)) {
   process.exit(2);
 }
 
-const env = { ...process.env, npm_config_registry: registry, 'npm_config_@raft:registry': registry };
-// If pnpm is a shell script, the shell may drop the second variable, and an .npmrc could then redirect the scope.
-const scoped = spawnSync('pnpm', ['config', 'get', '@raft:registry'], { env, encoding: 'utf8' }).stdout?.trim();
-if (URL.canParse(scoped) && new URL(scoped).href !== new URL(registry).href) {
-  console.error(`cannot publish to ${registry}: your npm configuration sets @raft:registry to ${scoped}`);
+const env = { ...process.env, pnpm_config_registry: registry };
+// Ask pnpm what it will use. An .npmrc can redirect the scope, and another version of pnpm can ignore the variable.
+for (const setting of ['registry', '@raft:registry']) {
+  const value = spawnSync('pnpm', ['config', 'get', setting], { env, encoding: 'utf8' }).stdout?.trim();
+  if (URL.parse(value)?.href === new URL(registry).href || (setting !== 'registry' && value === 'undefined')) continue;
+  console.error(`cannot publish to ${registry}: your pnpm configuration sets ${setting} to ${value}`);
   process.exit(2);
 }
 

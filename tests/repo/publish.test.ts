@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -8,18 +8,26 @@ import { read, repositoryFiles, root } from './files.js';
 
 const registry = 'http://127.0.0.1:9/';
 
-/** Runs the release script in a project with one prerelease. Stubs are the only commands, so nothing is published. */
-function release(args: readonly string[], scopedRegistry = 'undefined') {
+/** Runs the release script in a project with one prerelease. The real pnpm only reads its settings, so nothing is published. */
+function release(args: readonly string[], npmrc = '') {
   const cwd = temporaryDirectory();
   const calls = join(cwd, 'calls');
-  const record = `#!/bin/sh\necho "$npm_config_registry $*" >> '${calls}'\n`;
+  const real = `PATH='${process.env['PATH']}' '${execSync('command -v pnpm', { encoding: 'utf8' }).trim()}'`;
+  const pnpm = `#!/bin/sh
+case $1 in
+  config | --version) ${real} "$@" ;;
+  publish) echo "$(${real} config get registry) $*" >> '${calls}' ;;
+  *) echo '{ "versions": ["0.1.0"], "dist-tags": {} }' ;;
+esac`;
   const files = {
     calls: '',
-    'package.json': '{ "name": "@raft/core", "version": "1.0.0-next.0", "packageManager": "pnpm@10.0.0" }',
+    'package.json': '{ "name": "@raft/core", "version": "1.0.0-next.0" }',
+    'pnpm-workspace.yaml': 'packages: [.]',
+    'pnpm-lock.yaml': '',
+    '.npmrc': npmrc,
     '.changeset/config.json': '{}',
     '.changeset/pre.json': '{ "mode": "pre", "tag": "next", "initialVersions": {}, "changesets": [] }',
-    npm: `${record}echo '{ "versions": ["0.1.0"] }'`,
-    pnpm: `${record}[ "$1" != config ] || echo ${scopedRegistry}`,
+    pnpm,
   };
   mkdirSync(join(cwd, '.changeset'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text, { mode: 0o755 });
@@ -37,9 +45,9 @@ test('a prerelease is published to the named registry, with its own dist-tag', (
 
 test.each([
   ['is not named', [], undefined, 'Name the registry'],
-  ['would be overridden for the scope', [registry], `${registry}other/`, 'sets @raft:registry'],
-])('nothing is published if the registry %s', (_, args, scoped, message) => {
-  expect(release(args, scoped)).toEqual({ status: 2, stderr: expect.stringContaining(message), published: null });
+  ['would be overridden for the scope', [registry], `@raft:registry=${registry}other/`, 'sets @raft:registry'],
+])('nothing is published if the registry %s', (_, args, npmrc, message) => {
+  expect(release(args, npmrc)).toEqual({ status: 2, stderr: expect.stringContaining(message), published: null });
 });
 
 interface Manifest {

@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Each test worker gets its own port range, so that it cannot take a port that another worker just found free. */
 const ranges = Math.min(availableParallelism() + 2, 40);
 const rangeSize = Math.floor(20_000 / ranges);
-/** Pool ids start at 1, which leaves range 0 for the second run that `.ci/run` starts alongside. */
 const range = Number(process.env['RAFT_PORT_RANGE'] ?? process.env['VITEST_POOL_ID'] ?? 0) % ranges;
 const rangeStart = 10_000 + range * rangeSize;
 /** Advances with each call, so that concurrent tests do not get the same ports. */
