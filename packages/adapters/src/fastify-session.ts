@@ -9,6 +9,7 @@ export type SessionCallback = (error: unknown, session?: any) => void;
 
 export interface SessionStore {
   get(id: string, callback: SessionCallback): void;
+  /** Succeeds without a write if `session` was loaded from this store under `id`, and has ended since. */
   set(id: string, session: object, callback?: SessionCallback): void;
   /** Fails with the code `ENOENT` if the session has ended or has another generation. */
   compareAndSet(id: string, generation: string, session: object, callback?: SessionCallback): void;

@@ -32,7 +32,7 @@ function observeWrites() {
       observer.sent = [];
     },
   };
-  for (const method of ['set', 'delete'] as const) {
+  for (const method of ['set', 'transaction', 'delete'] as const) {
     const write = kv[method].bind(kv);
     const spy = vi.spyOn(kv, method).mockImplementation(async (...args: unknown[]) => {
       await nextIteration();

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { fastifyCookie } from '@fastify/cookie';
 import { fastifySession } from '@fastify/session';
-import express from 'express';
+import express, { type Request } from 'express';
 import session from 'express-session';
 import { fastify } from 'fastify';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -125,6 +125,130 @@ test('a touch does not overwrite a concurrent save', async () => {
   interleave((other) => other.set('id', sessionOf('bob')));
   await sessions.touch('id');
   expect(await sessions.get('id')).toEqual(sessionOf('bob'));
+});
+
+describe.each(['Express', 'Fastify'])('a running request in %s', (framework) => {
+  type Step = (request: Pick<Request, 'session'>) => unknown;
+  const call = ({ session: current }: Pick<Request, 'session'>, method: 'save' | 'reload' | 'regenerate') =>
+    new Promise((resolve) => void current[method](resolve));
+  const change: Step = (request) => Object.assign(request.session, { user: 'bob' });
+  const logOut = async () => sessions.destroy((await sessions.all())[0]!.id);
+
+  /** Sends one request, whose handler is `step`, and returns the session's cookie. */
+  async function send(step: Step, cookie = ''): Promise<string> {
+    let url: string;
+    if (framework === 'Express') {
+      const app = express().use(session({ ...options, resave: false, store: sessionStore(kv) }));
+      url = await serve(app.use(async (request, response) => (await step(request), void response.end())));
+    } else {
+      const app = fastify({ forceCloseConnections: true });
+      onTestFinished(() => app.close());
+      await app.register(fastifyCookie).register(fastifySession, { ...options, store: fastifyStore(kv) });
+      url = await app
+        .get('/', async (request) => (await step(request as never), ''))
+        .listen({ host: '127.0.0.1', port: 0 });
+    }
+    const response = await fetch(url, { headers: { cookie } });
+    expect([response.status, await response.text()]).toEqual([200, '']);
+    return response.headers.get('set-cookie')?.split(';')[0] ?? '';
+  }
+  const logIn = () => send((request) => Object.assign(request.session, { user: 'ada' }));
+
+  describe.each<[string, () => Promise<string>, Step]>([
+    ['has loaded its session', logIn, () => {}],
+    ['has saved its session', logIn, (request) => call(request, 'save')],
+    ['has reloaded its session', logIn, (request) => call(request, 'reload')],
+    ['has saved a new session', async () => '', (request) => call(request, 'save')],
+    [
+      'has saved a regenerated session',
+      logIn,
+      (request) => call(request, 'regenerate').then(() => call(request, 'save')),
+    ],
+  ])('that %s', (_, getCookie, prepare) => {
+    const run = async (meanwhile?: () => Promise<void>) =>
+      send(async (request) => (await prepare(request), await meanwhile?.(), change(request)), await getCookie());
+
+    test('saves its changes', async () => {
+      await run();
+      expect(await sessions.all()).toMatchObject([{ user: 'bob' }]);
+    });
+
+    test('cannot undo a logout', async () => {
+      await run(logOut);
+      expect(await firstRecord()).toBeUndefined();
+    });
+  });
+
+  test('cannot undo a logout after a failed reload', async () => {
+    await send(async (request) => (await logOut(), await call(request, 'reload'), change(request)), await logIn());
+    expect(await firstRecord()).toBeUndefined();
+  });
+
+  test('does not recreate a session that has expired', async () => {
+    const expire = async () => {
+      await kv.expire((await firstRecord())!.key, 1);
+      await expect.poll(firstRecord, { timeout: 30_000 }).toBeUndefined();
+    };
+    await send(async (request) => (await expire(), change(request)), await logIn());
+    expect(await firstRecord()).toBeUndefined();
+  });
+});
+
+describe('a new session of Express', () => {
+  const newSession = () => Object.defineProperty(sessionOf('ada'), 'req', { value: {} });
+
+  test('is not recreated by a save that began before the first one ended', async () => {
+    const created = newSession();
+    await Promise.all([sessions.set('id', created), kv.delete('session/id'), sessions.set('id', created)]);
+    expect(await sessions.get('id')).toBeNull();
+  });
+
+  test('reports a failed first save to each concurrent save, and can be saved again', async () => {
+    const created = newSession();
+    using _ = vi.spyOn(kv, 'set').mockRejectedValueOnce(new Error('the store is full'));
+    const saves = await Promise.allSettled([sessions.set('id', created), sessions.set('id', created)]);
+    expect(saves).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
+    await sessions.set('id', created);
+    expect(await sessions.get('id')).toEqual(sessionOf('ada'));
+  });
+});
+
+test('saving a listed session does not undo a logout', async () => {
+  await sessions.set('id', sessionOf('ada'));
+  const [listed] = await sessions.all();
+  await sessions.destroy('id');
+  await sessions.set('id', listed!);
+  expect(await sessions.get('id')).toBeNull();
+});
+
+test('a loaded session can be copied to another id or cluster, and still cannot undo its logout', async () => {
+  const { connect, run } = await virtualCluster();
+  const other = new WebSessions(connect().client, {});
+  await sessions.set('id', sessionOf('ada'));
+  const loaded = (await sessions.get('id'))!;
+  await sessions.set('copy', loaded);
+  await run(other.set('id', loaded));
+  expect([await sessions.get('copy'), await run(other.get('id'))]).toEqual([loaded, loaded]);
+  await sessions.destroy('id');
+  await sessions.set('id', loaded);
+  expect(await sessions.get('id')).toBeNull();
+});
+
+test('plain data can be saved again after it is destroyed', async () => {
+  const data = sessionOf('ada');
+  await sessions.set('id', data);
+  await sessions.destroy('id');
+  await sessions.set('id', data);
+  expect(await sessions.get('id')).toEqual(data);
+});
+
+test('saving a loaded session takes one call', async () => {
+  await sessions.set('id', sessionOf('ada'));
+  const loaded = (await sessions.get('id'))!;
+  using get = vi.spyOn(kv, 'get');
+  using transaction = vi.spyOn(kv, 'transaction');
+  await sessions.set('id', loaded);
+  expect([get.mock.calls.length, transaction.mock.calls.length]).toEqual([0, 1]);
 });
 
 test('compareAndSet rejects another generation and a concurrent logout', async () => {
