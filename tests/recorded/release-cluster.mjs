@@ -41,7 +41,7 @@ export async function keysOf(kv) {
 
 /** Sets up each store as its framework does. @type {(library: Library, kv: KvClient) => Record<'sessions' | 'limits' | 'keyv5' | 'keyv6', any>} */
 export function storesOf({ keyvStore, rateLimitStore, sessionStore }, kv) {
-  const [sessions, limits] = [sessionStore(kv, patient), rateLimitStore(kv, patient)];
+  const [sessions, limits] = [sessionStore(kv, patient), rateLimitStore(kv, { ...patient, prefix: 'rate/' })];
   limits.init({ windowMs: ttlMs, limit: 100 });
   const [keyv5, keyv6] = [keyvStore(kv, patient), keyvStore(kv, patient)];
   keyv5.namespace = 'pages';

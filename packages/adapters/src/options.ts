@@ -10,7 +10,7 @@ export type AdapterKv = Pick<
 >;
 
 export interface AdapterOptions {
-  /** The prefix of the store's keys, which nothing else may use. Default: `session/`, `rate/` or `keyv/`. */
+  /** The prefix of the store's keys, which nothing else may use. Default: `session/`, `rate/WINDOW_MS/LIMIT/` or `keyv/`. */
   readonly prefix?: string | undefined;
   /**
    * A fixed timeout for each call to the cluster. By default, a call waits up to 30 seconds through load and elections,

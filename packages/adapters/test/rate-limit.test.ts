@@ -16,8 +16,33 @@ test('two servers share a limit', async () => {
   }
   expect(responses.map(({ status }) => status)).toEqual([200, 429]);
   expect(Number(responses[1]?.headers.get('Retry-After'))).toBeGreaterThan(60);
-  await store.resetAll();
-  expect(await store.get('127.0.0.1')).toBeUndefined();
+  const admin = rateLimitStore(kv);
+  admin.init({ limit: 1, windowMs: 3_600_000 });
+  expect(await admin.get('127.0.0.1')).toMatchObject({ totalHits: 2 });
+  await admin.resetAll();
+  expect(await admin.get('127.0.0.1')).toBeUndefined();
+});
+
+test.each([
+  [undefined, 3, 'rate/1000/3/'],
+  [undefined, '3', 'rate/1000/3/'],
+  [undefined, () => 3, 'rate/1000/dynamic/'],
+  ['login/', 3, 'login/'],
+])('with the prefix %s and the limit %o, counts under %s', async (prefix, limit, expected) => {
+  const limits = rateLimitStore(kv, { prefix });
+  rateLimit({ store: limits, windowMs: 1000, limit: limit as number });
+  using increment = vi.spyOn(kv, 'increment');
+  await limits.increment('a');
+  expect([limits.prefix, increment.mock.calls[0]?.[0]]).toEqual([expected, `${expected}a`]);
+});
+
+test('resetAll leaves the counters of other limiters', async () => {
+  const [one, ten] = [rateLimitStore(kv), rateLimitStore(kv)];
+  one.init({ windowMs: 7_200_000, limit: 1 });
+  ten.init({ windowMs: 7_200_000, limit: 10 });
+  await Promise.all([one.increment('a'), ten.increment('a')]);
+  await one.resetAll();
+  expect([await one.get('a'), await ten.get('a')]).toMatchObject([undefined, { totalHits: 1 }]);
 });
 
 test('a refund keeps the window, and does not start one', async () => {

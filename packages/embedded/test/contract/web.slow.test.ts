@@ -1,0 +1,41 @@
+import { promisify } from 'node:util';
+import { rateLimitStore } from '@raft/adapters/express-rate-limit';
+import { sessionStore } from '@raft/adapters/express-session';
+import { sessionStore as fastifyStore } from '@raft/adapters/fastify-session';
+import { keyvStore } from '@raft/adapters/keyv';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { type Instance, modes } from './modes.js';
+import { forever } from './support.js';
+
+describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
+  let a: Instance, b: Instance, c: Instance;
+  beforeAll(async () => ({ a, b, c } = await start()).close);
+
+  describe.concurrent('web stores', () => {
+    for (const [name, storeOf] of Object.entries({ Express: sessionStore, Fastify: fastifyStore })) {
+      it.for(['destroy', 'clear'])(`${name}: a save cannot undo %s on another instance`, async (method) => {
+        const options = { prefix: `${name}/${method}/` };
+        const [here, there] = [storeOf(a.kv, options), storeOf(b.kv, options)];
+        const [save, read] = [promisify(here.set.bind(here)), promisify(there.get.bind(there))];
+        await save('id', { user: 'ada', cookie: {} });
+        const session = await promisify(here.get.bind(here))('id');
+        await save('id', Object.assign(session, { uploads: 1 }));
+        expect(await read('id')).toMatchObject({ user: 'ada', uploads: 1 });
+        await promisify((done) => (method === 'clear' ? there.clear(done) : there.destroy('id', done)))();
+        await save('id', Object.assign(session, { uploads: 2 }));
+        expect(await read('id')).toBeNull();
+      });
+    }
+
+    it('rate limiters share a counter only if they have the same window and limit', async () => {
+      const hit = async ({ kv }: Instance, windowMs: number, limit: unknown) => {
+        const store = rateLimitStore(kv);
+        store.init({ windowMs, limit });
+        return (await store.increment('client')).totalHits;
+      };
+      const first = [hit(a, forever, 3), hit(a, 2 * forever, 3), hit(a, forever, 4), hit(a, forever, () => 3)];
+      expect(await Promise.all(first)).toEqual([1, 1, 1, 1]);
+      expect(await Promise.all([hit(c, forever, 3), hit(b, forever, () => 3)])).toEqual([2, 2]);
+    });
+  });
+});
