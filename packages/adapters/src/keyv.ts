@@ -1,3 +1,4 @@
+import { escapeName, unescapeName } from './keys.js';
 import { type AdapterKv, type AdapterOptions, listItems, resolveOptions } from './options.js';
 
 export type { AdapterOptions };
@@ -31,21 +32,22 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
     // Escape the namespace, so that clearing `a` does not clear `a/b`.
     return `${prefix}${encodeURIComponent(namespace)}/`;
   };
+  const keyOf = (name: string): string => scope() + escapeName(name);
   const includesNamespaces = (): boolean => isKeyv6 && !store.namespace;
   const store: KeyvStore = {
     // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
     opts: { dialect: 'etcd', url: '' },
     async get<Value>(key: string) {
-      const found = await call((limits) => kv.get(scope() + key, limits));
+      const found = await call((limits) => kv.get(keyOf(key), limits));
       return found && (decoder.decode(found.value) as Value);
     },
     async set(key, value, ttl) {
       const ttlMs = typeof ttl === 'number' && ttl !== Infinity ? Math.max(1, Math.ceil(ttl)) : undefined;
-      await call((limits) => kv.set(scope() + key, value, { ...limits, ttlMs }));
+      await call((limits) => kv.set(keyOf(key), value, { ...limits, ttlMs }));
       return true;
     },
     async delete(key) {
-      return (await call((limits) => kv.delete(scope() + key, limits))).existed;
+      return (await call((limits) => kv.delete(keyOf(key), limits))).existed;
     },
     async clear() {
       if (includesNamespaces()) await deleteEach(store);
@@ -54,7 +56,7 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
     async *iterator() {
       const start = scope();
       for await (const { key, value } of listItems(kv, start, call)) {
-        const name = decoder.decode(key).slice(start.length);
+        const name = unescapeName(decoder.decode(key).slice(start.length));
         if (!includesNamespaces() || !name.includes(separator)) yield [name, decoder.decode(value)];
       }
     },

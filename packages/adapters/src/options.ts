@@ -37,6 +37,7 @@ export function resolveOptions(
   const { prefix = adapter.defaultPrefix, timeoutMs } = options;
   checkType('prefix', prefix, 'string');
   if (prefix === '') throw new InvalidArgumentError('invalid prefix: must not be empty');
+  if (!prefix.isWellFormed()) throw new InvalidArgumentError('invalid prefix: must not contain a lone surrogate');
   if (timeoutMs === undefined) return { prefix, call: callUnlessDown(kv) };
   const limits = { timeoutMs: checkInteger('timeoutMs', timeoutMs, 1, MAX_TIMER_MS) };
   return { prefix, call: (send) => send(limits) };

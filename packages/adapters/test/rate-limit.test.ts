@@ -60,14 +60,19 @@ test('counts a client whose name is too long for a key', async () => {
 
 test.each([
   ['undefined', undefined],
+  ['long, with a lone surrogate', `${'y'.repeat(5000)}\ud800`],
+  ['long, with another one', `${'y'.repeat(5000)}\ud801`],
   ['a long array', ['y'.repeat(5000)]],
 ])('counts a client whose name is %s', async (_, client) => {
   expect(await store.increment(client as never)).toMatchObject({ totalHits: 1 });
 });
 
-test.each([{ prefix: '' }, { timeoutMs: 0 }, { timeout: 1 }])('rejects the options %o', (options) => {
-  expect(() => rateLimitStore(kv, options as object)).toThrow(Object.keys(options)[0]);
-});
+test.each([{ prefix: '' }, { prefix: '\ud800' }, { timeoutMs: 0 }, { timeout: 1 }])(
+  'rejects the options %o',
+  (options) => {
+    expect(() => rateLimitStore(kv, options as object)).toThrow(Object.keys(options)[0]);
+  },
+);
 
 test('rejects a cluster in place of its kv', () => {
   expect(() => rateLimitStore({ kv } as never)).toThrow('cluster.kv');

@@ -184,6 +184,11 @@ describe.each(['Express', 'Fastify'])('a running request in %s', (framework) => 
     expect(await firstRecord()).toBeUndefined();
   });
 
+  test.each(['%ED%A0%80', 's%3A%ED%A0%80.x', '\xed\xa0\x80'])('gets a new session for the cookie %j', async (value) => {
+    await send(change, `connect.sid=${value}; sessionId=${value}`);
+    expect(await sessions.all()).toMatchObject([{ user: 'bob' }]);
+  });
+
   test('does not recreate a session that has expired', async () => {
     const expire = async () => {
       await kv.expire((await firstRecord())!.key, 1);

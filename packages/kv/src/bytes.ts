@@ -1,15 +1,25 @@
 // Conversions between bytes, UTF-8 text and binary strings (latin1, one character per byte), which sort in byte order.
+import { InvalidArgumentError } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
 
-/** Bytes, or a string that is taken as UTF-8. */
+/** Bytes, or a string that is taken as UTF-8. The string must not contain a lone surrogate. */
 export type Bytes = Uint8Array | string;
 
 const encoder = new TextEncoder();
 
-/** Throws `InvalidArgumentError` unless `value` is a string or holds nothing but bytes. */
+/** Throws `InvalidArgumentError` unless `value` is a well-formed string or holds nothing but bytes. */
 export function checkBytes(name: string, value: unknown): Bytes {
   // This runs for every key and value, so it is kept small enough to be inlined.
-  return typeof value === 'string' || value instanceof Uint8Array ? value : convertBytes(name, value);
+  if (typeof value === 'string') return checkWellFormed(name, value);
+  return value instanceof Uint8Array ? value : convertBytes(name, value);
+}
+
+/** UTF-8 encoders replace each lone surrogate with U+FFFD, which would change a value, and merge different keys. */
+export function checkWellFormed(name: string, text: string): string {
+  if (text.isWellFormed()) return text;
+  throw new InvalidArgumentError(
+    `invalid ${name}: must not contain a lone surrogate, which UTF-8 cannot encode; toWellFormed() replaces it`,
+  );
 }
 
 function convertBytes(name: string, value: unknown): Uint8Array {

@@ -27,6 +27,29 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       await expect(a.kv.set('large', new Uint8Array(2 ** 20 + 1))).rejects.toMatchObject(invalid);
     });
 
+    it('a string with a lone surrogate is rejected instead of changed, except in a JSON value', async () => {
+      const [bad, replaced] = ['half/\ud83d', 'half/\ufffd'];
+      await a.kv.set(replaced, '😀');
+      const json = a.kv.json('');
+      const calls = [
+        a.kv.set(bad, 'v'),
+        a.kv.set(replaced, bad),
+        a.kv.get(bad),
+        a.kv.deletePrefix(bad),
+        a.kv.transaction({ success: [{ delete: bad }] }),
+        a.kv.changes({ key: bad }, 0),
+        a.kv.withLock(bad, () => {}),
+        a.kv.once(bad, () => {}, { rememberMs: forever }),
+        json.update(bad, () => 1),
+      ];
+      const reason = { ...invalid, message: expect.stringContaining('lone surrogate') };
+      expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason })));
+      expect(() => a.cron(bad, '* * * * *', () => {})).toThrow('lone surrogate');
+      expect(await read(c, replaced)).toBe('😀');
+      await json.set('half/😀', bad);
+      expect(await b.kv.json('half/').get('😀')).toMatchObject({ value: bad });
+    });
+
     it('set and delete apply only if their condition holds', async () => {
       const { kv } = a;
       expect(await kv.set('if', 'a', { ifAbsent: true })).toMatchObject({ succeeded: true });

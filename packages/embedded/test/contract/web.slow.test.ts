@@ -5,7 +5,7 @@ import { sessionStore as fastifyStore } from '@raft/adapters/fastify-session';
 import { keyvStore } from '@raft/adapters/keyv';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Instance, modes } from './modes.js';
-import { forever } from './support.js';
+import { forever, take } from './support.js';
 
 describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
@@ -26,6 +26,21 @@ describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
         expect(await read('id')).toBeNull();
       });
     }
+
+    it('names that differ only in a lone surrogate have their own entries in each store', async () => {
+      const names = ['k\ud800', 'k\ud801', 'k\ufffd', 'k\uffffd800'];
+      const options = (store: string) => ({ prefix: `surrogates/${store}/` });
+      const [cache, limits] = [keyvStore(a.kv, options('cache')), rateLimitStore(a.kv, options('rate'))];
+      const sessions = sessionStore(a.kv, options('sessions'));
+      const write = async (name: string, at: number) => {
+        await Promise.all([cache.set(name, `${at}`), promisify(sessions.set.bind(sessions))(name, {})]);
+        return (await limits.increment(name)).totalHits;
+      };
+      expect(await Promise.all(names.map(write))).toEqual([1, 1, 1, 1]);
+      expect(await Promise.all(names.map((name) => cache.get(name)))).toEqual(['0', '1', '2', '3']);
+      expect(new Set((await take(cache.iterator())).map(([name]) => name))).toEqual(new Set(names));
+      expect(new Set(await promisify(sessions.all.bind(sessions))())).toEqual(new Set(names.map((id) => ({ id }))));
+    });
 
     it('rate limiters share a counter only if they have the same window and limit', async () => {
       const hit = async ({ kv }: Instance, windowMs: number, limit: unknown) => {

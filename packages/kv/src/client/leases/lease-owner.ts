@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkType } from '@raft/core/internal';
-import { toBytes } from '../../bytes.js';
+import { checkWellFormed, toBytes } from '../../bytes.js';
 import { maxOwnerBytes } from '../../limits.js';
 import { nodeModule } from '../../node-module.js';
 
@@ -8,7 +8,7 @@ import { nodeModule } from '../../node-module.js';
 export function resolveOwner(owner: string | undefined): string {
   if (owner === undefined) return defaultOwner();
   checkType('owner', owner, 'string');
-  const { length } = toBytes(owner);
+  const { length } = toBytes(checkWellFormed('owner', owner));
   if (length > maxOwnerBytes) {
     throw new InvalidArgumentError(`invalid owner: ${length} bytes (the limit is ${maxOwnerBytes})`);
   }
