@@ -1,6 +1,6 @@
 // An open SQLite file: its connections, its WAL, and long reads that run while writes continue.
 import { randomUUID } from 'node:crypto';
-import { closeSync, createReadStream, fsync, openSync, read, statfsSync, type StatsFs, statSync } from 'node:fs';
+import { closeSync, createReadStream, fsync, openSync, read, statfsSync, statSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { backup, DatabaseSync } from 'node:sqlite';
@@ -10,7 +10,7 @@ import { CHECKPOINT_PAGES, checkpointInThread, hasWalResetBug } from './wal-chec
 
 const CHUNK_BYTES = 2 ** 20;
 const SMALL_WAL_BYTES = 8 * 2 ** 20;
-/** A value or error message that is too long for a string crashes Node.js. Version 22 ignores this option. */
+/** A value or error message that is too long for a string crashes Node.js. */
 const limits = { length: 16 * 2 ** 20 };
 
 export async function syncPath(path: string, flags: 'r' | 'r+'): Promise<void> {
@@ -106,13 +106,13 @@ export class DatabaseFile {
   /** After a complete checkpoint, the file has every page, and SQLite does not change it while a view is open. */
   async *#streamInPlace(): AsyncGenerator<Uint8Array> {
     let signal!: AbortSignal;
-    let finish!: () => void;
+    const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
     const ended = this.view((_, aborted) => {
       signal = aborted;
-      return new Promise<void>((resolve) => (finish = resolve));
+      return finished;
     });
     // End the view even if the consumer has stopped reading.
-    signal.addEventListener('abort', finish);
+    signal.addEventListener('abort', () => finish());
     try {
       for (let position = 0; ;) {
         signal.throwIfAborted();
@@ -131,7 +131,7 @@ export class DatabaseFile {
 
   /** The temporary copy and the node's snapshot must both fit, because a full disk would stop this member. */
   #requireSpaceForCopy(directory: string): void {
-    const { bavail, blocks, bsize, frsize }: StatsFs & { frsize?: number } = statfsSync(directory);
+    const { bavail, blocks, bsize, frsize } = statfsSync(directory);
     const unit = frsize || bsize;
     const isKnown = unit > 0 && blocks > 0 && bavail >= 0 && bavail <= blocks;
     if (!isKnown || bavail * unit > 2 * (statSync(this.#path).size + this.#walBytes)) return;

@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -10,6 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { temporaryDirectory } from '../../tests/support/cleanup.js';
 import { stallFreeClock } from '../../tests/support/stall-free-clock.js';
+import { Database } from './database.ts';
 
 const fill = { sql: `CREATE TABLE t (a); ${'INSERT INTO t VALUES (zeroblob(5e5));'.repeat(40)}` };
 const insert = { sql: 'INSERT INTO t VALUES (1)' };
@@ -18,7 +18,6 @@ const patient = { timeoutMs: 60_000 };
 
 /** Mounts a disk that holds two copies of the 20 MB database, but not three. */
 function smallDisk({ skip }: TestContext): string {
-  skip(!isBuiltin('node:sqlite'), 'needs Node.js 22.18 or newer');
   const directory = temporaryDirectory();
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=56m', 'tmpfs', directory]);
   skip(status !== 0, 'requires root and tmpfs support');
@@ -26,8 +25,7 @@ function smallDisk({ skip }: TestContext): string {
   return directory;
 }
 
-async function open(directory: string) {
-  const { Database } = await import('./database.ts');
+function open(directory: string) {
   const database = new Database(join(directory, 'db'));
   onTestFinished(() => database.close());
   return database;
@@ -38,7 +36,7 @@ function cluster(ids: string[], backup?: Buffer) {
   const { transport } = memoryNetwork();
   const clock = stallFreeClock();
   return async (id: string, directory: string) => {
-    const database = await open(directory);
+    const database = open(directory);
     const node = await startNode({
       id,
       bootstrap: Object.fromEntries(ids.map((each) => [each, each])),
@@ -114,7 +112,7 @@ test.for(['catch up', 'be repaired', 'resume an installation'])(
 );
 
 test('a snapshot during a digest does not make a third copy', async (context) => {
-  const database = await open(smallDisk(context));
+  const database = open(smallDisk(context));
   database.apply([fill, insert].map((command, at) => ({ index: at + 1, term: 1, command })));
   const digest = database.digest().catch(String);
   database.apply([{ index: 3, term: 1, command: insert }]);

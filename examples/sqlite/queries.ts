@@ -31,7 +31,7 @@ export function select(reader: DatabaseSync, query: Statement): Rows {
 }
 
 function toJson(value: SQLOutputValue): string | number | null {
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
+  if (value instanceof Uint8Array) return value.toBase64();
   if (typeof value !== 'bigint') return value;
   return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 }
