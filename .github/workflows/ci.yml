@@ -12,12 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and the newest supported Node.js. long.yml covers the versions between them.
-        # The newest runs every test here, so .ci/run does not need micromamba. Keep it equal to `newest` in that script.
-        include:
-          - { os: ubuntu-24.04, node: 20 }
-          - { os: ubuntu-24.04, node: 26 }
-          - { os: macos-26, node: 24 }
+        os: [ubuntu-24.04, macos-26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -27,7 +22,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: .ci/run
 
   # Most other tests need POSIX signals, file modes or shells.
@@ -38,7 +33,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: pnpm test --all packages/core packages/storage-memory packages/transport-memory

@@ -1,5 +1,5 @@
 # Tests the packed packages on Bun, Deno, Jest, Next.js, and Node.js for Windows under Wine.
-# Also runs the documented install commands with npm 10 and 12.
+# Also runs the documented install commands with npm 11 and 12.
 name: platforms
 on:
   schedule:
@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - name: Install Wine and micromamba
         run: |
           sudo apt-get update

@@ -22,9 +22,8 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
-      # pnpm 10 publishes through npm, which supports trusted publishing from 11.5.1.
-      - run: npm install --global npm@11.19.1 pnpm@12.31.0
+          node-version: 26
+      - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: .ci/run
       # The merge gate leaves out this check of the tarballs.

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join, resolve, sep } from 'node:path';
+import { delimiter, dirname, join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { environment, packages, packAll, root, tarballName } from '../packages.mjs';
 import { freeBasePort } from '../ports.mjs';
@@ -16,16 +16,12 @@ const versions = {
   '@swc/core': '1.16.32',
   '@swc/jest': '0.2.39',
   bun: '1.5.0',
-  deno: '2.9.6',
+  deno: '2.9.10',
   jest: '30.5.2',
   next: '16.5.3',
   react: '19.3.1',
   'react-dom': '19.3.1',
 };
-const windowsNode = '22.22.2';
-/** On Node.js 24, Jest can require ES modules. npm 12 also supports this version. */
-const node24 = '24.16.0';
-const newestNode = '26.10.0';
 
 const env = {
   ...environment,
@@ -43,11 +39,7 @@ class Skip extends Error {}
 const platforms = {
   async archive(cwd) {
     install(cwd, ['bun']);
-    for (const runtime of [
-      process.execPath,
-      join(cwd, 'node_modules/.bin/bun'),
-      join(installNode(newestNode), 'bin/node'),
-    ]) {
+    for (const runtime of [process.execPath, join(cwd, 'node_modules/.bin/bun')]) {
       run(cwd, [runtime, '--version']);
       const args = ['archive.mjs', String(await freeBasePort())];
       assert.equal(execFileSync(runtime, args, { cwd, env, encoding: 'utf8', timeout: 300_000 }), '100 1 100\n');
@@ -60,14 +52,9 @@ const platforms = {
   jest(cwd) {
     const { transformers, config, flag } = jestRecipes();
     install(cwd, ['jest', ...transformers]);
-    runJest(cwd, process.execPath, 'mjs', { NODE_OPTIONS: flag });
-    runJest(cwd, process.execPath, 'cjs', {}, config);
-  },
-
-  'jest-node24'(cwd) {
-    const node = join(installNode(node24), 'bin/node');
-    install(cwd, ['jest']);
-    runJest(cwd, node, 'cjs', { NODE_OPTIONS: jestRecipes().flag });
+    runJest(cwd, 'mjs', { NODE_OPTIONS: flag });
+    runJest(cwd, 'cjs', { NODE_OPTIONS: flag });
+    runJest(cwd, 'cjs', {}, config);
   },
 
   async next(cwd) {
@@ -84,12 +71,12 @@ const platforms = {
     });
   },
 
-  npm10: (cwd) => testNpm(cwd, '10.9.11'),
+  npm11: (cwd) => testNpm(cwd, '11.21.3'),
   npm12: (cwd) => testNpm(cwd, '12.2.3'),
 
   async wine(cwd) {
     if (process.platform !== 'linux' || process.arch !== 'x64') throw new Skip('needs Linux on x64');
-    const node = join(installNode(windowsNode, ['--platform', 'win-64']), 'node.exe');
+    const node = installWindowsNode();
     if (!has('wine')) {
       if (process.getuid?.() !== 0 || !has('apt-get')) throw new Skip('needs wine, or root and apt-get to install it');
       run(root, ['apt-get', 'update']);
@@ -154,28 +141,16 @@ function install(cwd, names) {
   }
 }
 
-/**
- * Installs Node.js from conda-forge, and returns its directory.
- * @param {string} version
- * @param {string[]} flags
- */
-function installNode(version, flags = []) {
-  const prefix = join(directory, ['node', version, ...flags.slice(1)].join('-'));
-  if (['bin/node', 'node.exe'].some((file) => existsSync(join(prefix, file)))) return prefix;
-  if (!has('micromamba')) throw new Skip(`needs micromamba to install Node.js ${version}`);
-  const channel = ['--override-channels', '--channel', 'conda-forge'];
-  run(root, [
-    'micromamba',
-    'create',
-    '--yes',
-    '--quiet',
-    '--prefix',
-    prefix,
-    ...channel,
-    ...flags,
-    `nodejs=${version}`,
-  ]);
-  return prefix;
+/** Installs Node.js for Windows from conda-forge, and returns the path of its executable. */
+function installWindowsNode() {
+  const node = join(directory, 'node-26-win-64/node.exe');
+  if (existsSync(node)) return node;
+  if (!has('micromamba')) throw new Skip('needs micromamba to install Node.js for Windows');
+  const spec = ['--override-channels', '--channel', 'conda-forge', '--platform', 'win-64', 'nodejs=26'];
+  const { stdout } = spawnSync('micromamba', ['search', ...spec], { encoding: 'utf8' });
+  if (!/\b26\.\d+\.\d+/.test(stdout)) throw new Skip('cannot find Node.js 26 for Windows on conda-forge');
+  run(root, ['micromamba', 'create', '--yes', '--quiet', '--prefix', dirname(node), ...spec]);
+  return node;
 }
 
 /**
@@ -194,7 +169,7 @@ async function testRuntime(cwd, title, [name, ...flags]) {
 
 /** @type {(cwd: string, version: string) => Promise<void>} */
 async function testNpm(cwd, version) {
-  const PATH = [join(cwd, 'bin'), join(installNode(node24), 'bin'), process.env.PATH].join(delimiter);
+  const PATH = [join(cwd, 'bin'), process.env.PATH].join(delimiter);
   run(directory, ['npm', 'install', '--global', '--prefix', cwd, `npm@${version}`], { PATH });
   const data = join(cwd, 'data');
   remove(data);
@@ -223,9 +198,9 @@ function jestRecipes() {
 
 /**
  * Runs the manual's example and our own cases, each with an empty cache.
- * @type {(cwd: string, node: string, format: 'mjs' | 'cjs', variables: NodeJS.ProcessEnv, config?: string) => void}
+ * @type {(cwd: string, format: 'mjs' | 'cjs', variables: NodeJS.ProcessEnv, config?: string) => void}
  */
-function runJest(cwd, node, format, variables, config = '{}') {
+function runJest(cwd, format, variables, config = '{}') {
   writeFileSync(join(cwd, 'jest.config.json'), config);
   const sources = { manual: jestRecipes().example, cases: readFileSync(join(cwd, 'jest-cases.mjs'), 'utf8') };
   for (const [name, source] of Object.entries(sources)) {
@@ -235,7 +210,8 @@ function runJest(cwd, node, format, variables, config = '{}') {
       .replaceAll(/^import (.*) from (.*);/gm, 'const $1 = require($2);');
     writeFileSync(join(cwd, file), format === 'cjs' ? commonJs : source);
     const cache = join(cwd, 'data', `cache-${name}-${format}`);
-    run(cwd, [node, 'node_modules/jest/bin/jest.js', file, '--cacheDirectory', cache], variables);
+    remove(cache);
+    run(cwd, [process.execPath, 'node_modules/jest/bin/jest.js', file, '--cacheDirectory', cache], variables);
   }
 }
 
@@ -245,9 +221,9 @@ const usage = `Usage: pnpm test:platforms [--directory DIR] [--fail-on-skip] [NA
   --directory DIR  install in DIR, which must be outside the repository, and keep it for the next run
   --fail-on-skip   fail if this machine cannot install a platform
 
-archive runs @raft/archive on this Node.js, Bun and Node.js ${newestNode}.
-npm10 and npm12 run the documented install commands on a clone of the last commit.
-archive, jest-node24, npm10, npm12 and wine need micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
+archive runs @raft/archive on Node.js and Bun.
+npm11 and npm12 run the documented install commands on a clone of the last commit.
+wine needs micromamba. If Wine is missing and you are root, it is installed with apt-get.`;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { directory: { type: 'string' }, 'fail-on-skip': { type: 'boolean' }, help: { type: 'boolean' } },

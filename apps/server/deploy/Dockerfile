@@ -1,6 +1,6 @@
 # One node of the replicated key-value store, built from this repository:
 #   docker build -t raft-server -f apps/server/deploy/Dockerfile .
-ARG BASE=node:24-trixie-slim
+ARG BASE=node:26-trixie-slim
 
 FROM $BASE AS build
 WORKDIR /source
