@@ -87,7 +87,7 @@ export async function testInstalls(directory, env) {
 
   const printed = shell(clone, block('README.md', 'pack:all'));
   writeFileSync(join(directory, 'counter/counter.ts'), block('README.md', 'defineStateMachine'));
-  assert.equal(shell(join(directory, 'counter'), 'npx -y tsx counter.ts'), '5\n');
+  assert.equal(shell(join(directory, 'counter'), 'node counter.ts'), '5\n');
 
   /** @param {string} name */
   const installTarball = (name) =>

@@ -1,6 +1,5 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript-6';
 import { expect } from 'vitest';
 import { startLine } from '../process/support/programs.js';
 import { root } from '../repo/files.js';
@@ -17,13 +16,10 @@ export function createApplication(
   env: Record<string, string> = {},
 ) {
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  // The repository does not depend on tsx, so the files are compiled first.
-  const compilerOptions = { target: ts.ScriptTarget.ESNext, rewriteRelativeImportExtensions: true };
-  for (const [name, text] of Object.entries(files))
-    writeFileSync(join(cwd, name.replace(/ts$/, 'js')), ts.transpileModule(text, { compilerOptions }).outputText);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   function start(line: string) {
-    const program = `exec env ${line.replace(/npx tsx ([\w-]+)\.ts/, `"${process.execPath}" $1.js`)}`;
+    const program = `exec env ${line.replace(/\bnode(?= [\w-]+\.ts)/, `"${process.execPath}"`)}`;
     return stopAfterTest(startLine(line.startsWith('raft-') ? line : program, { cwd, env }));
   }
   async function type(line: string): Promise<string> {

@@ -57,9 +57,9 @@ async function startShop() {
     { RAFT_PEERS: Object.values(peers).join(), RAFT_TRANSPORT: 'tcp' },
   );
   const { cwd, start } = application;
-  const servers = ids.map((id) => start(`npx tsx good.ts ${id}`));
+  const servers = ids.map((id) => start(`node good.ts ${id}`));
   await Promise.all(servers.map((each) => each.says(/leader/)));
-  const { shop } = await import(join(cwd, 'orders.js'));
+  const { shop } = await import(join(cwd, 'orders.ts'));
   const client = connect({ peers, connector: tcpConnector(), stateMachine: shop, timeoutMs: 60_000 });
   onTestFinished(() => client.close());
 
@@ -86,20 +86,20 @@ async function startShop() {
     },
     setPoint(time: Date): void {
       point = time.toISOString();
-      const file = join(cwd, 'repair.js');
+      const file = join(cwd, 'repair.ts');
       writeFileSync(file, readFileSync(file, 'utf8').replace(/2027-\S+Z/, point));
     },
     async deploy(file: string): Promise<void> {
       for (const [at, id] of ids.entries()) {
         await stop(at);
-        servers[at] = start(`npx tsx ${file} ${id}`);
+        servers[at] = start(`node ${file} ${id}`);
         await servers[at].says(/leader/);
       }
     },
     async restore(): Promise<void> {
       await Promise.all(ids.map((_, at) => stop(at)));
       await application.type('mv data data.old');
-      await Promise.any(ids.map((id) => start(`npx tsx good.ts ${id} before.backup`).says(/backup_restored/)));
+      await Promise.any(ids.map((id) => start(`node good.ts ${id} before.backup`).says(/backup_restored/)));
     },
     /** Resolves with a time after all earlier writes, once the archive has passed it. */
     async archived(): Promise<Date> {
@@ -118,7 +118,7 @@ test('the archive page repairs, feeds, restores and erases rows as written', { t
   const indexed = () => JSON.parse(readFileSync(join(cwd, 'search.json'), 'utf8')).rows;
   const archiver = start(line(/archive run.*7d/));
   await archiver.says(/saved/);
-  const search = start('npx tsx search.ts');
+  const search = start('node search.ts');
   await Promise.all(Array.from({ length: 50 }, (_, n) => propose('place', `o-${n}`, 400 + 4 * n)));
   const before = await rows();
   setPoint(await archived());
@@ -150,13 +150,13 @@ test('the archive page repairs, feeds, restores and erases rows as written', { t
   expect(parseLines(await type(line(/--since/)))[0]?.call).toEqual(['place', 'o-100', 200]);
   const history = parseLines(await type(line(/changes.*o-17/))).flatMap(({ changes }) => changes);
   expect(history.map(({ after }) => after?.['cents'])).toEqual([468, 234, 117]);
-  expect((await type('npx tsx repair.ts')).match(/.* skipped/g)).toEqual(['o-18 skipped']);
+  expect((await type('node repair.ts')).match(/.* skipped/g)).toEqual(['o-18 skipped']);
   expect(await rows()).toEqual(expected);
   await expect.poll(indexed, patiently).toEqual(expected);
 
   expect(rowsIn(await type(line(/rows.*--at/)))).toEqual(before);
   await type(line(/to-backup/));
-  start('npx tsx copy.ts');
+  start('node copy.ts');
   await expect.poll(async () => rowsIn(await type(line(/--peers/))), patiently).toEqual({ 'o-17': before['o-17'] });
   expect(await rows()).toEqual(expected);
 
@@ -174,7 +174,7 @@ test('the archive page repairs, feeds, restores and erases rows as written', { t
   await propose('ship', 'o-1');
   await type(line(/--keep 0/));
   expect(hasOldRow()).toBe(false);
-  await start('npx tsx search.ts').says(/cleared/);
+  await start('node search.ts').says(/cleared/);
   await expect.poll(indexed, patiently).toEqual(await rows());
   expect([...unused]).toEqual([]);
 });
@@ -192,7 +192,7 @@ test('an archiver that starts after the rollback shows the bad calls', { timeout
     partial: [{ key: 'o-17', before: { cents: 500 }, after: { cents: 250 } }],
   });
   // The script reads only `changes`, so it must not report success.
-  expect(await start('npx tsx repair.ts').ended).toMatchObject({
+  expect(await start('node repair.ts').ended).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('incomplete'),
   });

@@ -1,7 +1,6 @@
 // Runs the server and the tests of docs/library/development.md. code.slow.test.ts runs its example of a moved clock.
 import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript-6';
 import { expect, test } from 'vitest';
 import { launch } from '../process/support/programs.js';
 import { root } from '../repo/files.js';
@@ -15,15 +14,13 @@ function createApplication() {
   const cwd = temporaryDirectory();
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  /** Compiles a file of the page, because the repository does not depend on tsx. */
   function save(name: string, edits: Record<string, string> = {}): void {
     let { text } = blocks.find(({ file }) => file === name) ?? expect.unreachable(`the page has no ${name}`);
     for (const [from, to] of Object.entries(edits)) {
       expect(text).toContain(from);
       text = text.replace(from, to);
     }
-    const compilerOptions = { target: ts.ScriptTarget.ESNext, rewriteRelativeImportExtensions: true };
-    writeFileSync(join(cwd, name.replace(/ts$/, 'js')), ts.transpileModule(text, { compilerOptions }).outputText);
+    writeFileSync(join(cwd, name), text);
   }
   const start = (...args: string[]) => stopAfterTest(launch(process.execPath, args, { cwd }));
   return { cwd, save, start };
@@ -33,10 +30,10 @@ test('a restart in watch mode runs the edit on the same data, and deleting the d
   const { cwd, save, start } = createApplication();
   save('dev.ts', { ':7021': `:${await freeBasePort()}` });
   save('seats.ts');
-  const watcher = start('--watch', 'dev.js');
+  const watcher = start('--watch', 'dev.ts');
   try {
     await watcher.says(/the seat is yours/);
-    expect((await start('dev.js').ended).stderr).toContain('RAFT_ADDRESS_IN_USE');
+    expect((await start('dev.ts').ended).stderr).toContain('RAFT_ADDRESS_IN_USE');
     save('seats.ts', { 'is taken': 'is still taken' });
     await watcher.says(/the seat is still taken/);
   } finally {
@@ -46,7 +43,7 @@ test('a restart in watch mode runs the edit on the same data, and deleting the d
   }
   expect(watcher.output()).not.toMatch(/^(warn|error)/m);
   rmSync(join(cwd, 'data'), { recursive: true });
-  await start('dev.js').says(/the seat is yours/);
+  await start('dev.ts').says(/the seat is yours/);
 });
 
 test('the unit tests pass', async () => {

@@ -52,15 +52,15 @@ test('three servers replicate the state machine, and keep its data when a disk i
   await type('raft-client members wait');
 
   // The page also promises that a malformed command is rejected, and that a restart restores the snapshot.
-  const invalid = await start('npx tsx stock-client.ts bolts many').ended;
+  const invalid = await start('node stock-client.ts bolts many').ended;
   expect(invalid).toMatchObject({ code: 1, stderr: expect.stringContaining('invalid item or change') });
   await type('raft-client snapshot');
   for (const server of servers.values()) server.kill('SIGKILL');
   await Promise.all([...servers.values()].map(({ ended }) => ended));
-  for (const id of servers.keys()) start(`npx tsx stock-server.ts ${id}`);
+  for (const id of servers.keys()) start(`node stock-server.ts ${id}`);
   await type('raft-client members wait');
   await type('raft-client check');
-  expect(await type('npx tsx stock-client.ts bolts')).toBe('2\n');
+  expect(await type('node stock-client.ts bolts')).toBe('2\n');
 });
 
 test('the state machine passes the conformance suite', async () => {

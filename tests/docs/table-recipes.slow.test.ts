@@ -28,11 +28,11 @@ test('the recipes import, correct, export and subscribe to rows on three servers
     '{"key":"z","row":{"mass":6.02e+23,"big":1234567890123456800,"note":"\\"9007199254740993"}}\n',
   ];
   const { cwd, start, type } = createApplication({
-    ...Object.fromEntries(blocksOf(recipes).map(({ file, text }) => [file, withPorts(text)])),
+    ...Object.fromEntries(blocksOf(recipes).flatMap(({ file, text }) => (file ? [[file, withPorts(text)]] : []))),
     'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
   });
-  const [importing = '', exporting = ''] = read(recipes).match(/(?<=Run `)npx tsx [^`]+/g) ?? [];
-  await Promise.all(['1', '2', '3'].map((id) => start(`npx tsx server.ts ${id}`).says(/leader/)));
+  const [importing = '', exporting = ''] = read(recipes).match(/(?<=Run `)node [^`]+/g) ?? [];
+  await Promise.all(['1', '2', '3'].map((id) => start(`node server.ts ${id}`).says(/leader/)));
 
   writeFileSync(join(cwd, 'users.jsonl'), `${lines.slice(0, 1500).join('')}{"key":`);
   expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('SyntaxError') });
@@ -56,8 +56,8 @@ test('the recipes import, correct, export and subscribe to rows on three servers
     writeFileSync(join(cwd, 'users.jsonl'), content);
     expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining(problem) });
   }
-  await type('npx tsx correct.ts');
-  expect((await start('npx tsx correct.ts').ended).stderr).toContain('the email is ada@example.org');
+  await type('node correct.ts');
+  expect((await start('node correct.ts').ended).stderr).toContain('the email is ada@example.org');
   writeFileSync(join(cwd, 'users.jsonl'), `${lines.join('')}\n`);
   await type(importing);
   await type(exporting);
@@ -65,7 +65,7 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   const expected = lines.with(0, lineOf('ada', 'ada@example.org'));
   expect([exported.length, exported.findIndex((line, at) => line !== expected[at])]).toEqual([expected.length, -1]);
 
-  const live = start('npx tsx live.ts');
+  const live = start('node live.ts');
   await Promise.all([live.says(/^first /m), live.says(/^second \{"items":\[\{"key":"user-100019"/m)]);
   // As saved on Windows, with a byte order mark and blank lines.
   writeFileSync(join(cwd, 'users.jsonl'), `\uFEFF${lineOf('bob').trim()}\r\n\r\n \r\n`);
@@ -90,7 +90,7 @@ test('a backup that is restored into staging keeps its outbox, and sends nothing
     `await app.propose(['add', 'a', 'ada', 0]);
     while (!(await app.read(['next']))) await sleep(10);
     await (await import('@raft/embedded')).saveBackup(kv, ${JSON.stringify(backup)});`,
-  ).type('npx tsx reminders.ts');
+  ).type('node reminders.ts');
 
   // Jobs start in order, so the sender has read the outbox before this job does.
   const staging = instance(
@@ -115,5 +115,5 @@ test('an address that the provider rejects does not block the outbox', async () 
     ${application}
     for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, at]);`,
   });
-  expect(await type('SEND_EMAIL=true npx tsx reminders.ts')).toBe('nobody\nada\nbob\n');
+  expect(await type('SEND_EMAIL=true node reminders.ts')).toBe('nobody\nada\nbob\n');
 });

@@ -42,12 +42,10 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   for (const { file, text } of blocks) if (file) await writeFile(join(cwd, file), text, { flag: 'wx' });
   for (const { file, text } of blocks.filter(({ runs }) => runs)) {
     const promised = [...text.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
-    expect(await shell(cwd, `npx tsx ${file}`)).toBe(promised.join(''));
+    expect(await shell(cwd, `node ${file}`)).toBe(promised.join(''));
   }
 
-  // `npx tsx` would put two more processes between the test and the server that it signals.
-  const start = (...args: string[]): RunningProgram =>
-    stopAfterTest(launch(process.execPath, ['--import', 'tsx', ...args], { cwd }));
+  const start = (...args: string[]): RunningProgram => stopAfterTest(launch(process.execPath, args, { cwd }));
 
   const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
   const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);

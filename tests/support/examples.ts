@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { launch } from '../process/support/programs.js';
 import type { RunningProgram } from '../process/support/programs.js';
@@ -18,16 +16,8 @@ export interface Example {
   launch(file: string, args: readonly string[], env?: Readonly<Record<string, string>>): RunningProgram;
 }
 
-/** Compiles an example, such as `counter-http/server.ts`, and prepares to run it. */
+/** Prepares to run an example, such as `counter-http/server.ts`. */
 export async function prepareExample(entry: string): Promise<Example> {
-  const name = entry.replace(/\.ts$/, '');
-  // Node.js 20 cannot run TypeScript, so compile it. The output stays in the repository so that imports resolve.
-  const outDir = join(root, 'reports/examples', name);
-  const flags = ['--noEmit', 'false', '--noCheck', '--noResolve', '--rewriteRelativeImportExtensions'];
-  const tsc = join(root, 'node_modules/typescript/bin/tsc');
-  const project = join(root, 'examples');
-  await promisify(execFile)(process.execPath, [tsc, '-p', project, ...flags, '--outDir', outDir]);
-
   const cwd = await mkdtemp(join(tmpdir(), 'raft-example-'));
   const port = await freeBasePort();
   const started: RunningProgram[] = [];
@@ -38,9 +28,9 @@ export async function prepareExample(entry: string): Promise<Example> {
   });
   const launchProgram: Example['launch'] = (file, args, env) => {
     const options = { cwd, env: { PORT: `${port}`, ...env } };
-    const program = launch(process.execPath, [join(outDir, dirname(name), `${file}.js`), ...args], options);
+    const program = launch(process.execPath, [join(root, 'examples', dirname(entry), `${file}.ts`), ...args], options);
     started.push(program);
     return program;
   };
-  return { port, launch: launchProgram, start: (...args) => launchProgram(basename(name), args) };
+  return { port, launch: launchProgram, start: (...args) => launchProgram(basename(entry, '.ts'), args) };
 }
