@@ -31,3 +31,6 @@ shellEmulator: true
 # Keyv's test suite declares this native module, but never imports it.
 overrides:
   '@keyv/test-suite>sqlite3': '-'
+permissions:
+  arktype:
+    skills: false
