@@ -58,7 +58,7 @@ describe('kv.json', () => {
     await expect(store.mirror({ onChange: 1 as never })).rejects.toMatchObject(invalid);
   });
 
-  it("stores the schema's input and returns its output", async () => {
+  it("takes the schema's input and returns its output", async () => {
     const schema: StandardSchema<Date, Date | string> = {
       '~standard': { version: 1, validate: (value) => ({ value: new Date(value as string) }) },
     };
@@ -73,7 +73,7 @@ describe('kv.json', () => {
     const kv = (await startCluster(['1'])).connect();
     const skipped: string[] = [];
     const store = kv.json('p/', { schema: numbers(kind), onError: ({ key }) => skipped.push(key) });
-    await expect(store.set('a', 'x' as never)).rejects.toThrow('invalid value for key "p/a": a.0: expected a number');
+    await expect(store.set('a', 'x' as never)).rejects.toThrow('invalid value for key "p/a": the schema rejects "a.0"');
     const watch = store.watch();
     const { revision } = await kv.set('p/a', '"x"');
     for (const [key, value] of Object.entries({ b: '1', c: '{', d: '"throw"', e: '2', f: '3' }))

@@ -1,7 +1,9 @@
+import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { InvalidArgumentError } from '@raft/core';
 import { InvalidValueError } from '@raft/kv';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
 import { type Instance, modes } from './modes.js';
 import { forever, increasing, invalid, read, take, text, untilLogged } from './support.js';
 
@@ -182,6 +184,40 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       expect(await store.delete('k', { ifRevision: revision })).toMatchObject({ succeeded: true });
       await b.kv.set('é/k', '{');
       await expect(store.get('k')).rejects.toThrow(InvalidValueError);
+    });
+
+    it("keeps the fields that only another release's schema has", async () => {
+      const schema = z.object({ logins: z.number() });
+      const newer = b.kv.json('deploy/', { schema: schema.extend({ email: z.string().optional() }) });
+      await newer.set('k', { logins: 1, email: 'a@b' });
+      await a.kv.json('deploy/', { schema }).update('k', (old) => ({ logins: old!.logins + 1 }));
+      expect((await newer.get('k'))?.value).toEqual({ logins: 2, email: 'a@b' });
+    });
+
+    it('stores generated defaults, and no field that the schema strips', async () => {
+      const store = a.kv.json('output/', { schema: z.object({ id: z.string().default(() => crypto.randomUUID()) }) });
+      await store.set('k', { password: 'secret' } as object);
+      expect(await read(b, 'output/k')).toBe(JSON.stringify((await store.get('k'))?.value));
+    });
+
+    it('never applies a transform twice', async () => {
+      const store = a.kv.json('twice/', { schema: z.number().transform((euros) => euros * 100) });
+      await b.kv.set('twice/k', '3');
+      await expect(store.update('k', (old) => old!)).rejects.toThrow(InvalidValueError);
+      expect((await store.get('k'))?.value).toBe(300);
+    });
+
+    it('keeps skipped values out of the log and of errors', async () => {
+      await Promise.all([b.kv.set('skip/text', 'swordfish'), b.kv.set('skip/throws', '"swordfish"')]);
+      const schema = z.string().transform((value) => BigInt(value));
+      const errors: unknown[] = [];
+      await take(a.kv.json('skip/', { schema }).list());
+      await take(a.kv.json('skip/', { schema, onError: (error) => errors.push(error) }).list());
+      await untilLogged(a, 'invalid_value', 'skip/throws');
+      expect([
+        errors.length,
+        inspect([errors, a.logs], { depth: null, maxArrayLength: null }).includes('swordfish'),
+      ]).toEqual([2, false]);
     });
 
     it('applies each concurrent update once', async () => {

@@ -1,0 +1,278 @@
+import { inspect } from 'node:util';
+import { type } from 'arktype';
+import * as v from 'valibot';
+import { describe, expect, expectTypeOf, it } from 'vitest';
+import { z } from 'zod';
+import { skipStalls } from '../../../tests/support/stall-free-clock.js';
+import { InvalidValueError, type JsonStore, type StandardSchema } from '../src/index.js';
+import { startCluster } from './support/restartable-cluster.js';
+
+skipStalls();
+
+type AnySchema = StandardSchema<any, any>;
+
+async function open(schema: AnySchema, stored?: unknown) {
+  const kv = (await startCluster(['1'])).connect();
+  const raw = kv.json('');
+  if (stored !== undefined) await raw.set('k', stored);
+  return { kv, store: kv.json('', { schema }), stored: async () => (await raw.get('k'))?.value };
+}
+
+const cents = (euros: number) => euros * 100;
+const split = (text: string) => text.split(',');
+const newId = () => crypto.randomUUID();
+
+describe.each<{ name: string } & Record<'user' | 'job' | 'price' | 'converted' | 'count', AnySchema>>([
+  {
+    name: 'zod',
+    user: z.object({ name: z.string().trim(), tags: z.array(z.object({ id: z.number() })) }),
+    job: z.object({ id: z.string().default(newId), tries: z.number().default(0) }),
+    price: z.object({ price: z.number().transform(cents), sold: z.number() }),
+    converted: z.object({ id: z.string().default(newId), tags: z.string().transform(split), at: z.coerce.date() }),
+    count: z.object({ count: z.number() }),
+  },
+  {
+    name: 'valibot',
+    user: v.object({ name: v.pipe(v.string(), v.trim()), tags: v.array(v.object({ id: v.number() })) }),
+    job: v.object({ id: v.optional(v.string(), newId), tries: v.optional(v.number(), 0) }),
+    price: v.object({ price: v.pipe(v.number(), v.transform(cents)), sold: v.number() }),
+    converted: v.object({
+      id: v.optional(v.string(), newId),
+      tags: v.pipe(v.string(), v.transform(split)),
+      at: v.pipe(v.string(), v.toDate()),
+    }),
+    count: v.object({ count: v.number() }),
+  },
+  {
+    name: 'arktype',
+    user: type({ name: 'string.trim', tags: type({ id: 'number' }).array() }).onDeepUndeclaredKey('delete'),
+    job: type({ id: type('string').default(newId), tries: 'number = 0' }),
+    price: type({ price: type('number').pipe(cents), sold: 'number' }),
+    converted: type({ id: type('string').default(newId), tags: type('string').pipe(split), at: 'string.date.parse' }),
+    count: type({ count: 'number' }),
+  },
+])('with $name', ({ user, job, price, converted, count }) => {
+  it('stores only what a read returns', async () => {
+    const { store, stored } = await open(user);
+    const body = { name: ' ada ', password: 'secret', tags: [{ id: 1, password: 'secret' }] };
+    for (const write of [() => store.set('k', body), () => store.update('k', () => body)]) {
+      await write();
+      expect(await stored()).toEqual({ name: 'ada', tags: [{ id: 1 }] });
+    }
+  });
+
+  it('keeps unknown properties in an update, and removes them in a set', async () => {
+    const { store, stored } = await open(user, { name: 'ada', email: 'a@b', tags: [{ id: 1, color: 'red' }] });
+    const { value } = await store.update('k', (old) => ({ name: 'bob', tags: [{ id: 2 }, ...old.tags] }));
+    expect(value).toStrictEqual({ name: 'bob', tags: [{ id: 2 }, { id: 1 }] });
+    expect(await stored()).toEqual({ name: 'bob', email: 'a@b', tags: [{ id: 2 }, { id: 1, color: 'red' }] });
+    await store.set('k', value);
+    expect(await stored()).toEqual(value);
+  });
+
+  it('generates a default once, also for a value that was stored without it', async () => {
+    const { store, stored } = await open(job, {});
+    const { value } = await store.update('k', (old) => old);
+    expect([await stored(), (await store.get('k'))?.value]).toEqual([value, value]);
+    await store.set('k', {});
+    expect(await stored()).toEqual({ id: expect.any(String), tries: 0 });
+  });
+
+  it('reads, but does not write, with a transform that changes its own output', async () => {
+    const { store, stored } = await open(price, { price: 3, sold: 0 });
+    await expect(store.set('k', { price: 4, sold: 0 })).rejects.toThrow('would not read back unchanged');
+    await expect(store.update('k', (old) => ({ ...old, sold: 1 }))).rejects.toThrow(InvalidValueError);
+    expect([await stored(), (await store.get('k'))?.value.price]).toEqual([{ price: 3, sold: 0 }, 300]);
+  });
+
+  it('stores the input of a conversion to another type', async () => {
+    const { store, stored } = await open(converted);
+    await store.set('k', { tags: 'a,b', at: new Date(5) });
+    const { id } = (await store.get('k'))!.value;
+    const { value } = await store.update('k', (old) => ({ ...old, tags: [...old.tags, 'c'].join() }));
+    expect(value).toEqual({ id, tags: ['a', 'b', 'c'], at: new Date(5) });
+    expect(await stored()).toEqual({ id, tags: 'a,b,c', at: new Date(5).toJSON() });
+  });
+
+  it('names the field of an invalid value, and quotes the value only in issues', async () => {
+    const { store } = await open(count, { count: 'swordfish' });
+    for (const call of [() => store.get('k'), () => store.set('k', { count: 'swordfish' })]) {
+      const error = await call().catch((thrown) => thrown);
+      expect([error.message, error.issues.length]).toEqual([expect.stringContaining('rejects "count"'), 1]);
+      expect(inspect(error, { depth: null }) + JSON.stringify(error)).not.toContain('swordfish');
+    }
+  });
+});
+
+it('infers the input and output types', async () => {
+  const kv = (await startCluster(['1'])).connect();
+  type Store = JsonStore<{ n: number }, { n: string }>;
+  const schemas = {
+    zod: z.object({ n: z.string().transform(Number) }),
+    valibot: v.object({ n: v.pipe(v.string(), v.transform(Number)) }),
+    arktype: type({ n: 'string.numeric.parse' }),
+  };
+  expectTypeOf(kv.json('', { schema: schemas.zod })).toEqualTypeOf<Store>();
+  expectTypeOf(kv.json('', { schema: schemas.valibot })).toEqualTypeOf<Store>();
+  expectTypeOf(kv.json('', { schema: schemas.arktype })).toEqualTypeOf<Store>();
+  for (const schema of Object.values(schemas))
+    // @ts-expect-error The output is not valid input.
+    await expect(kv.json<{ n: number }, { n: string }>('', { schema }).set('k', { n: 1 })).rejects.toThrow('"n"');
+});
+
+class Point {
+  readonly x: number;
+  constructor({ x }: { x: number }) {
+    this.x = x;
+  }
+}
+
+class Opaque {
+  readonly #x: number | undefined;
+  constructor({ x }: { x?: number | undefined }) {
+    this.#x = x;
+  }
+  get x() {
+    return this.#x;
+  }
+}
+
+const point = z.object({ x: z.number() });
+
+describe('a write', () => {
+  it.each<[string, AnySchema, unknown, unknown]>([
+    ['a bigint', z.object({ n: z.coerce.bigint() }), { n: '12', other: 1 }, { n: '12' }],
+    ['a Set', z.array(point).transform((all) => new Set(all)), [{ x: 1, other: 1 }], [{ x: 1 }]],
+    [
+      'a Map',
+      z.record(z.string(), point).transform((all) => new Map(Object.entries(all))),
+      { a: { x: 1, other: 1 } },
+      { a: { x: 1 } },
+    ],
+    ['an instance', point.transform((value) => new Point(value)), { x: 1 }, { x: 1 }],
+    ['a fallback', z.object({ n: z.number().catch(0) }), { n: 'secret' }, { n: 0 }],
+    ['a default that is not valid input', z.object({ on: z.stringbool().default(false) }), {}, {}],
+    ['a computed property', z.strictObject({ x: z.number() }).transform(({ x }) => ({ x, y: x })), { x: 1 }, { x: 1 }],
+    [
+      'a conversion that throws for its output',
+      z.preprocess((text: string) => text.split(','), z.array(z.string())),
+      'a,b',
+      'a,b',
+    ],
+    ['a loose object', z.looseObject({}), { other: 1 }, { other: 1 }],
+    ['an asynchronous schema', point.refine(async () => true), { x: 1, other: 1 }, { x: 1 }],
+  ])('supports %s', async (_, schema, input, expected) => {
+    const { store, stored } = await open(schema);
+    await store.set('k', input);
+    expect(await stored()).toEqual(expected);
+    expect(await store.get('k')).toMatchObject(await schema['~standard'].validate(input));
+  });
+
+  it.each<[string, AnySchema, unknown]>([
+    ['a hash', z.string().transform(async (text) => btoa(text)), 'secret'],
+    ['a rename', point.transform(({ x }) => ({ y: x })), { x: 1, password: 'secret' }],
+    ['a conversion of an object to a string', point.transform(({ x }) => `${x}`), { x: 1, password: 'secret' }],
+    ['private fields', point.partial().transform((value) => new Opaque(value)), { x: 1 }],
+    ['a generated Date that the schema cannot read', z.object({ at: z.date().default(() => new Date(0)) }), {}],
+  ])('is rejected for %s', async (_, schema, input) => {
+    const { store, stored } = await open(schema);
+    await expect(store.set('k', input)).rejects.toThrow('would not read back unchanged');
+    expect(await stored()).toBeUndefined();
+  });
+
+  it('keeps its call order if the schema validates it twice', async () => {
+    const { kv, store, stored } = await open(point);
+    await Promise.all([store.set('k', { x: 1, other: 1 }), kv.set('k', '2')]);
+    expect(await stored()).toBe(2);
+  });
+});
+
+describe('an update', () => {
+  const item = z.object({ sku: z.string(), n: z.number() });
+  const [a, b] = [
+    { sku: 'a', n: 1, note: 'A' },
+    { sku: 'b', n: 1, note: 'B' },
+  ];
+  const owned = z.object({ owner: z.object({ id: z.string(), n: z.number() }) });
+
+  it.each<[string, AnySchema, unknown, (old: any) => unknown, unknown]>([
+    [
+      'follows a spread with another identifier',
+      z.array(item),
+      [a, b],
+      (old) => [{ ...old[1], sku: 'c' }],
+      [{ ...b, sku: 'c' }],
+    ],
+    [
+      'follows an element to another array',
+      z.array(z.array(item)),
+      [[a], [b]],
+      (old) => [[], old.flat()],
+      [[], [a, b]],
+    ],
+    [
+      'follows copies of equal elements',
+      z.array(point),
+      [
+        { x: 1, y: 1 },
+        { x: 1, y: 2 },
+      ],
+      (old) => structuredClone(old),
+      [
+        { x: 1, y: 1 },
+        { x: 1, y: 2 },
+      ],
+    ],
+    ['follows frozen elements', z.array(item.readonly()), [a, b], (old) => [{ ...old[1], n: 2 }], [{ ...b, n: 2 }]],
+    [
+      'follows elements that the schema sorts',
+      z.array(item).transform((all) => all.toSorted((x, y) => x.sku.localeCompare(y.sku))),
+      [b, a],
+      (old) => old.toReversed(),
+      [a, b],
+    ],
+    ['gives nothing to a new element', z.array(item), [a], () => [{ sku: 'c', n: 1 }], [{ sku: 'c', n: 1 }]],
+    ['gives nothing to a new twin', z.array(item), [a], (old) => [{ sku: 'a', n: 1 }, ...old], [{ sku: 'a', n: 1 }, a]],
+    [
+      'gives nothing to an object with another id',
+      owned,
+      { owner: { id: 'a', n: 1, admin: true } },
+      () => ({ owner: { id: 'b', n: 1 } }),
+      { owner: { id: 'b', n: 1 } },
+    ],
+    ['removes a known property', item.partial(), a, () => ({ n: 1 }), { n: 1, note: 'A' }],
+    [
+      'keeps an unknown enum value',
+      z.object({ color: z.enum(['red']).catch('red'), n: z.number() }),
+      { color: 'blue', n: 1 },
+      (old) => ({ ...old, n: 2 }),
+      { color: 'blue', n: 2 },
+    ],
+    [
+      'keeps properties with inherited names',
+      point,
+      JSON.parse('{"x":1,"__proto__":2,"constructor":3}'),
+      () => ({ x: 2 }),
+      JSON.parse('{"x":2,"__proto__":2,"constructor":3}'),
+    ],
+    [
+      'drops only a former name that would override the result',
+      z.preprocess((old: any) => ({ x: old.former ?? old.x }), point),
+      { p: 1, former: 1, q: 1 },
+      () => ({ x: 2 }),
+      { x: 2, p: 1, q: 1 },
+    ],
+  ])('%s', async (_, schema, before, change, after) => {
+    const { store, stored } = await open(schema, before);
+    const { value } = await store.update('k', change);
+    expect([await stored(), (await store.get('k'))?.value]).toEqual([after, value]);
+  });
+
+  it('does not apply a transform again that would settle on a wrong value', async () => {
+    const { store } = await open(
+      z.number().transform((euros) => Math.min(cents(euros), 10_000)),
+      3,
+    );
+    await expect(store.update('k', (old) => old)).rejects.toThrow('would not read back unchanged');
+  });
+});
