@@ -139,13 +139,13 @@ describe.each(['Express', 'Fastify'])('a running request in %s', (framework) => 
     let url: string;
     if (framework === 'Express') {
       const app = express().use(session({ ...options, resave: false, store: sessionStore(kv) }));
-      url = await serve(app.use(async (request, response) => (await step(request), void response.end())));
+      url = await serve(app.use((request, response) => Promise.try(step, request).then(() => response.end())));
     } else {
       const app = fastify({ forceCloseConnections: true });
       onTestFinished(() => app.close());
       await app.register(fastifyCookie).register(fastifySession, { ...options, store: fastifyStore(kv) });
       url = await app
-        .get('/', async (request) => (await step(request as never), ''))
+        .get('/', (request) => Promise.try(step, request as never).then(() => ''))
         .listen({ host: '127.0.0.1', port: 0 });
     }
     const response = await fetch(url, { headers: { cookie } });

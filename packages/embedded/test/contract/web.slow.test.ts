@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { rateLimitStore } from '@raft/adapters/express-rate-limit';
-import { sessionStore } from '@raft/adapters/express-session';
+import { type SessionStore, sessionStore } from '@raft/adapters/express-session';
 import { sessionStore as fastifyStore } from '@raft/adapters/fastify-session';
 import { keyvStore } from '@raft/adapters/keyv';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -15,8 +15,10 @@ describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
     for (const [name, storeOf] of Object.entries({ Express: sessionStore, Fastify: fastifyStore })) {
       it.for(['destroy', 'clear'])(`${name}: a save cannot undo %s on another instance`, async (method) => {
         const options = { prefix: `${name}/${method}/` };
-        const [here, there] = [storeOf(a.kv, options), storeOf(b.kv, options)];
-        const [save, read] = [promisify(here.set.bind(here)), promisify(there.get.bind(there))];
+        const here: SessionStore = storeOf(a.kv, options);
+        const there: SessionStore = storeOf(b.kv, options);
+        const read = promisify(there.get.bind(there));
+        const save = (id: string, session: object) => promisify((done) => here.set(id, session, done))();
         await save('id', { user: 'ada', cookie: {} });
         const session = await promisify(here.get.bind(here))('id');
         await save('id', Object.assign(session, { uploads: 1 }));
@@ -31,9 +33,9 @@ describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
       const names = ['k\ud800', 'k\ud801', 'k\ufffd', 'k\uffffd800'];
       const options = (store: string) => ({ prefix: `surrogates/${store}/` });
       const [cache, limits] = [keyvStore(a.kv, options('cache')), rateLimitStore(a.kv, options('rate'))];
-      const sessions = sessionStore(a.kv, options('sessions'));
+      const sessions = fastifyStore(a.kv, options('sessions'));
       const write = async (name: string, at: number) => {
-        await Promise.all([cache.set(name, `${at}`), promisify(sessions.set.bind(sessions))(name, {})]);
+        await Promise.all([cache.set(name, `${at}`), promisify((done) => sessions.set(name, {}, done))()]);
         return (await limits.increment(name)).totalHits;
       };
       expect(await Promise.all(names.map(write))).toEqual([1, 1, 1, 1]);

@@ -80,7 +80,7 @@ describe('lock', () => {
     const calls = [
       ...invalid.map((options) => client.lock('l', options as LockOptions)),
       client.lock(''),
-      client.once('job', () => {}, { rememberMs: Infinity, permits: 2 } as object),
+      client.once('job', () => {}, { rememberMs: Infinity, permits: 2 } as never),
       client.locks({ prefix: 'l' } as object),
     ];
     await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject({ code: 'RAFT_INVALID_ARGUMENT' })));

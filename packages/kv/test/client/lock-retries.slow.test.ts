@@ -7,7 +7,7 @@ import { virtualCluster } from '../support/virtual-cluster.js';
 import { world } from '../support/world.js';
 
 /** Starts a `once` job on a client whose timeout is much shorter than the TTL. */
-async function runningOnce(clientOptions: Partial<KvClientOptions> = {}, options: OnceOptions = {}) {
+async function runningOnce(clientOptions: Partial<KvClientOptions> = {}, options: Partial<OnceOptions> = {}) {
   const cluster = await virtualCluster();
   const connection = cluster.connect({ timeoutMs: 200, ...clientOptions });
   const manual = manualJob();

@@ -49,7 +49,7 @@ const newCalls = Object.entries<Call>({
   revokeLease: (client, options) => client.revokeLease(1, options),
   withLock: (client, options) => client.withLock('l', job, options),
   tryWithLock: (client, options) => client.tryWithLock('l', job, options),
-  once: (client, options) => client.once('l', job, { rememberMs: Infinity, ...options }),
+  once: (client, options: object) => client.once('l', job, { rememberMs: Infinity, ...options }),
   whileLeader: (client, options: object) =>
     new Promise((_, onError) => void client.whileLeader('l', job, { ...options, onError })),
 });
