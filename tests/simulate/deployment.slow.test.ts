@@ -90,3 +90,21 @@ test('a seed repeats its run exactly', async () => {
   const options = { seed: 1, nodes: 2, onlyFaults: [] };
   expect((await simulateDeployment(options)).hash).toBe((await simulateDeployment(options)).hash);
 });
+
+test('an outage of 30 s counts as an overload, but the refusals end within a timeout of the recovery', async () => {
+  const script: Scenario = async (world) => {
+    await world.growTo(3);
+    world.excuse(world.bounds.recoveryMs);
+    await world.demandProgress();
+    const unblock = world.network.block(() => true);
+    world.excuse(Infinity);
+    await world.sleep(30_000);
+    unblock();
+    world.excuse(world.bounds.recoveryMs);
+    await world.demandProgress();
+  };
+  const fixed = { family: 'outages', instances: 3, voters: 3, app: 'none', gapMs: 100, roundTripMs: 300 } as const;
+  const { failure, log } = await simulateDeployment({ seed: 1, log: true }, fixed, script);
+  expect(failure).toBeUndefined();
+  expect(log.some((line) => line.includes('the cluster is overloaded'))).toBe(true);
+});

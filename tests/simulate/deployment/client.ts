@@ -7,6 +7,7 @@ import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js'
 import type { VersionedApp } from './versioned-app.js';
 import { type AppClient, appMachine } from './app-machine.js';
 import type { CarelessApp } from './careless-app.js';
+import { DEFAULT_TIMEOUT_MS } from './checks/bounds.js';
 import type { Jobs } from './checks/jobs.js';
 import { Progress } from './checks/progress.js';
 import type { PendingCall } from './checks/progress.js';
@@ -22,8 +23,6 @@ export interface ClientScene extends Scene {
   readonly versions: VersionedApp | undefined;
   createProcess(): Process;
 }
-
-const DEFAULT_TIMEOUT_MS = 5000;
 
 /** The application's use of the store: calls, a watch, cron jobs, and a lock for which all clients compete. */
 export class Client {
@@ -52,7 +51,10 @@ export class Client {
     const connector = home
       ? embeddedConnector(home.transport!.onCall, process)
       : remoteConnector({ address: 'remote', process }, scene.network);
-    const logger: Logger = (level, message) => scene.note(`${this.name} ${level}: ${message}`);
+    const logger: Logger = (level, message, fields) => {
+      scene.note(`${this.name} ${level}: ${message}`);
+      if (fields?.['event'] === 'overloaded') this.progress.excuseOverload();
+    };
     const options = {
       peers,
       connector,

@@ -129,6 +129,7 @@ export class World {
     this.check(event !== 'replicas_differ', () => `${instance.id} reports a difference: ${message}`);
     this.check(event !== 'migration_failed' && event !== 'alarm_failed', () => `${instance.id} logged: ${message}`);
     if (event === 'version_switched' && this.isInFault) this.count('switchesAppliedInFaults');
+    if (event === 'overloaded') for (const { progress } of this.clients) progress.excuseOverload();
     if (event === 'cluster_healed') this.count('healingsLogged');
     if (event === 'formation_abandoned') this.count('formationsAbandoned');
     if (event === 'cluster_forming') {

@@ -2,7 +2,9 @@ import { tcpTimeouts } from '../platform/network.js';
 import type { DeploymentProfile } from '../profile.js';
 import { MAX_BACKOFF_MS } from '../platform/transport.js';
 
-/** The times that a run demands, in milliseconds. None of them depends on the timeout of a call. */
+export const DEFAULT_TIMEOUT_MS = 5000;
+
+/** The times that a run demands, in milliseconds. Only `overloadMs` depends on the timeout of a call. */
 export interface Bounds {
   /** For one read or write in a healthy cluster. */
   readonly callMs: number;
@@ -10,6 +12,11 @@ export interface Bounds {
   readonly resetMs: number;
   /** From the end of any other fault, or from the election that it causes, until calls take `callMs` again. */
   readonly recoveryMs: number;
+  /**
+   * Adds to `recoveryMs` if a member or the client has taken the fault for an overload. Writes can then be refused until the
+   * calls that were queued in the fault have ended, which takes at most the default timeout.
+   */
+  readonly overloadMs: number;
   /** Replaces `recoveryMs` for a remote client whose server goes silent, which only a timeout reveals. */
   readonly silentServerMs: number;
   /** From the start or the end of a fault until the cluster has a lasting leader. It allows for split votes. */
@@ -33,6 +40,7 @@ export function boundsOf({ roundTripMs, cacheMs, timing: { electionTimeoutMs } }
     // Writes that were sent behind a lost one are rejected, and are sent again only after that one has committed.
     resetMs: reconnectMs + 3 * roundTripMs,
     recoveryMs,
+    overloadMs: DEFAULT_TIMEOUT_MS,
     silentServerMs: tcpTimeouts.clientSilenceMs + tcpTimeouts.handshakeMs + recoveryMs,
     electionMs: recoveryMs + 6 * electionTimeoutMs.max,
     plannedMs: 1000,

@@ -12,6 +12,9 @@ export interface PendingCall {
   readonly isPlanned: boolean;
 }
 
+/** An overload that begins this soon after the last one is not logged again. */
+const OVERLOAD_QUIET_MS = 10_000;
+
 /** Checks that the calls of one client succeed in time, and that their errors are true. */
 export class Progress {
   /** The longest time from the end of a fault until the last call that it delayed or failed had ended. */
@@ -24,6 +27,7 @@ export class Progress {
   /** When the last fault stopped affecting this client, and when its time to recover ends. */
   #faultEndedAt = Infinity;
   #excusedUntil: number;
+  #isOverloaded = false;
 
   /** `home` is the member of an embedded client. */
   constructor(name: string, home: Replica | undefined, scene: Scene) {
@@ -36,7 +40,8 @@ export class Progress {
   /** From when calls must succeed. Infinite while a fault cuts the client off, or while there is no leader. */
   get dueFrom(): number {
     const { leadership, bounds } = this.#scene;
-    return Math.max(this.#excusedUntil, leadership.electedAt + bounds.recoveryMs);
+    const recoveredAt = Math.max(this.#excusedUntil, leadership.electedAt + bounds.recoveryMs);
+    return recoveredAt + (this.#isOverloaded ? bounds.overloadMs : 0);
   }
 
   /** The same for calls that take a lock, which a cluster with a predecessor delays. */
@@ -57,6 +62,11 @@ export class Progress {
     const { now } = this.#scene.agenda;
     this.#faultEndedAt = ms === Infinity ? Infinity : now;
     this.#excusedUntil = this.isCutOff ? now + ms : Math.max(this.#excusedUntil, now + ms);
+  }
+
+  /** Reports that the client or a member has logged an overload. That excuses nothing in a healthy cluster. */
+  excuseOverload(): void {
+    this.#isOverloaded ||= this.#scene.agenda.now < this.dueFrom;
   }
 
   start(name: PendingCall['name'], boundMs: number, timeoutMs: number): PendingCall {
@@ -97,6 +107,7 @@ export class Progress {
 
   /** Call it regularly, to find the calls that do not end. */
   check(): void {
+    this.#isOverloaded &&= this.#scene.agenda.now < this.dueFrom + OVERLOAD_QUIET_MS;
     for (const call of this.#pending) this.#checkTime(call);
   }
 
