@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TtlSetCommand } from '../src/client/key-request.js';
 import { parsePlainSet, parseTtlSet } from '../src/state-machine/plain-set.js';
+import { withWallTime } from '../src/wire/wall-time.js';
 import { encodeSet, parseCommand } from '../src/wire/command.js';
 import { encodeResult } from '../src/wire/response.js';
 
@@ -35,19 +36,22 @@ it('never disagrees with the general parser, which would make replicas of differ
   await fc.assert(property, { numRuns: 5000 });
 });
 
-const ttlSet = (set: kvV1.Operation.Set.$Properties) =>
-  Buffer.from(kvV1.Command.encode({ transaction: { success: [{ set }] } }).finish());
+const ttlSet = (set: kvV1.Operation.Set.$Properties, wallMs = 0) =>
+  Buffer.from(kvV1.Command.encode({ transaction: { success: [{ set }] }, wallMs }).finish());
 
 /** Encodes what the fast parser found, if anything. */
 function reencoded(bytes: Uint8Array): Buffer | undefined {
   const set = parseTtlSet(bytes);
   return (
     set &&
-    ttlSet({
-      key: bytes.subarray(set.keyStart, set.keyEnd),
-      value: bytes.subarray(set.valueStart, set.valueEnd),
-      ttlMs: set.ttlMs,
-    })
+    ttlSet(
+      {
+        key: bytes.subarray(set.keyStart, set.keyEnd),
+        value: bytes.subarray(set.valueStart, set.valueEnd),
+        ttlMs: set.ttlMs,
+      },
+      set.wallMs,
+    )
   );
 }
 
@@ -65,9 +69,19 @@ it.each([1, 55, 60, 128, 16_384])(
   },
 );
 
-it('never disagrees with the generated decoder about a set with a TTL', async () => {
+it.each([0, 1, 127, 128, 1.8e12, 2 ** 49 - 1])(
+  'appends and parses the wall time %i as the generated code does',
+  (wallMs) => {
+    const set = { key: Uint8Array.of(1), value: Uint8Array.of(2), ttlMs: 300 };
+    const bytes = withWallTime(ttlSet(set), wallMs);
+    expect([...bytes]).toEqual([...ttlSet(set, wallMs)]);
+    expect(parseTtlSet(bytes)).toMatchObject({ ttlMs: 300, wallMs });
+  },
+);
+
+it.each([0, 1.8e12])('never disagrees with the generated decoder about a set with a TTL at %i', async (wallMs) => {
   const someBytes = fc.array(fc.constantFrom(0, 1, 2, 0x0a, 0x12, 0x18, 0x20, 0x80, 0x81, 0xff), { maxLength: 4 });
-  const original = [...ttlSet({ key: Uint8Array.of(1), value: Uint8Array.of(2), ttlMs: 300 })];
+  const original = [...ttlSet({ key: Uint8Array.of(1), value: Uint8Array.of(2), ttlMs: 300 }, wallMs)];
   const property = fc.property(
     fc.nat(original.length),
     fc.nat(2),

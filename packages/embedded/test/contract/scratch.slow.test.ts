@@ -4,6 +4,7 @@ import { joinCluster } from '@raft/embedded';
 import { describe, expect, it, vi } from 'vitest';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
+import { previousCommandVersion } from '../../../../tests/support/releases.js';
 import { modes, previous } from './modes.js';
 
 const quiet = { logger() {} };
@@ -61,7 +62,12 @@ it('a worker fails when its member starts over with a new id', async () => {
 
 it('scratch data survives a rollback to the previous release, and the next upgrade', async ({ skip }) => {
   skip(previous === undefined, 'this clone does not have the previous release');
-  const options = { ...quiet, directory: temporaryDirectory(), ephemeral: true };
+  const options = {
+    ...quiet,
+    directory: temporaryDirectory(),
+    ephemeral: true,
+    commandVersion: previousCommandVersion,
+  };
   for (const [run, release] of [{ joinCluster }, previous!, { joinCluster }].entries()) {
     await using cluster = await release.joinCluster(options);
     expect((await cluster.kv.increment('runs')).value).toBe(run + 1);

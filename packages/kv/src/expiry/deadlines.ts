@@ -4,7 +4,8 @@ import type { Lifetime } from '../state-machine/lifetime-table.js';
 
 /**
  * How long before a tick entered the log its time may have been taken. A renewal that overtakes the tick meanwhile looks
- * this much older than it is, so this must stay below the expirer's minimum grace period, which all releases have.
+ * this much older than it is, so this must stay below the expirer's minimum grace period, which all releases have, and
+ * below `restartGraceMs`.
  */
 const MAX_BACKDATE_MS = 30;
 
@@ -24,6 +25,8 @@ export class Deadlines implements ExpirationListener {
   onRestored: (() => void) | undefined;
   /** Set while this node leads and waits for its tick: at the time `at`, the log had the entries up to `lastIndex`. */
   appended: { readonly lastIndex: LogIndex; readonly at: number } | undefined;
+  /** Set until this node's report of its start is applied. That is the first tick after `lastIndex`, and was made at `at`. */
+  started: { readonly lastIndex: LogIndex; readonly at: number } | undefined;
   readonly #expirations: Expirations;
   readonly #clock: Clock;
   #restoredAt: number;
@@ -38,6 +41,11 @@ export class Deadlines implements ExpirationListener {
   /** The whole milliseconds that the next tick may record. */
   get sinceTickMs(): number {
     return Math.floor(this.#clock.now() - this.#tickedAt);
+  }
+
+  /** Whether the latest tick is this node's report of its start. */
+  get isOwnRestart(): boolean {
+    return this.started !== undefined && this.#expirations.tickIndex > this.started.lastIndex;
   }
 
   renewing(ttlMs: number): number {
@@ -55,7 +63,8 @@ export class Deadlines implements ExpirationListener {
     const { appended } = this;
     const endedAt = this.#tickedAt + elapsedMs;
     let at = this.#clock.now();
-    if (appended !== undefined) {
+    if (this.isOwnRestart) at = this.started!.at;
+    else if (appended !== undefined) {
       const appendedBy = appended.lastIndex >= this.#expirations.tickIndex ? appended.at : at;
       at = Math.min(at, Math.max(endedAt, appendedBy - MAX_BACKDATE_MS));
     }

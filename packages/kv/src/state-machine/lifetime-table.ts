@@ -86,6 +86,14 @@ export class LifetimeTable {
     return read(this.#pages[row >>> pageBits]!, row);
   }
 
+  /** Whether the row is in use, and its TTL has ended when the replicated clock is at `clock`. */
+  endsBy(row: number, clock: number): boolean {
+    const page = this.#pages[row >>> pageBits];
+    if (page === undefined || Number.isNaN(page.cells[Column.dueAt + (row % pageRows)])) return false;
+    const { stamp, ttlMs } = read(page, row);
+    return stamp !== undefined && clock - stamp >= ttlMs;
+  }
+
   /** Without a stamp, the row gets the stamp of `interval`. All earlier intervals must have ended. */
   set(row: number, { ttlMs, renewedIndex, stamp, dueAt }: Lifetime, interval: TickInterval): void {
     const page = this.#writable(row >>> pageBits, interval);
