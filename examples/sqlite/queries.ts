@@ -41,10 +41,9 @@ export async function hashRows(connection: DatabaseSync, signal: AbortSignal): P
   const schema = connection.prepare('SELECT type, name, sql FROM sqlite_schema ORDER BY name, type').all();
   const hash = createHash('sha256').update(JSON.stringify(schema));
   const tables = schema.filter(({ type, name }) => type === 'table' && name !== 'raft');
-  // The array also keeps each statement alive, which its iterator does not do in every version of Node.js.
-  const scans = tables.map(({ name }) => connection.prepare(`SELECT * FROM ${quote(name)} NOT INDEXED`));
   let yieldAt = 0;
-  for (const scan of scans) {
+  for (const { name } of tables) {
+    const scan = connection.prepare(`SELECT * FROM ${quote(name)} NOT INDEXED`);
     hash.update('table');
     scan.setReadBigInts(true);
     for (const row of scan.iterate()) {

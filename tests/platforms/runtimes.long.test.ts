@@ -30,11 +30,8 @@ const runtimes: readonly Runtime[] = [
 
 describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = false }) => {
   async function setUp(skip: (reason: string) => never) {
-    const { error, stdout: version } = spawnSync(file, ['--version'], { encoding: 'utf8' });
+    const { error } = spawnSync(file, ['--version']);
     if (error !== undefined) skip(`needs ${file}`);
-    const hasTls = !(file === 'bun' && /^1\.[0-3]\./.test(version));
-    const isOldDeno = /^deno 2\.[0-8]\./.test(version);
-    if (!hasTls) console.log(`running without TLS, which Bun ${version.trim()} cannot serve`);
     if (hidesProcesses && process.platform === 'win32') skip('Windows has no ps or /proc to hide');
     const { cwd, basePort } = await makeFolder();
     const env: Record<string, string> = { DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' };
@@ -63,21 +60,19 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
       }
       expect(await run(clusterProgram, 'stop')).toMatch(/^no cluster is running/);
     };
-    return { start, run, nodes, expectStop, hasTls, isOldDeno, ports: ['--base-port', String(basePort)] };
+    return { start, run, nodes, expectStop, ports: ['--base-port', String(basePort)] };
   }
 
   it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
     skip(hidesProcesses, 'the directory lock needs to know the real platform');
-    const { run, isOldDeno } = await setUp(skip);
-    skip(isOldDeno, 'needs Deno 2.9');
+    const { run } = await setUp(skip);
     expect(await run('tests/platforms/blocking.mjs')).toBe('held');
   });
 
   it('starts a cluster in the background, writes, reads and stops it gracefully', async ({ skip }) => {
-    const { start, run, expectStop, ports, nodes, hasTls } = await setUp(skip);
+    const { start, run, expectStop, ports, nodes } = await setUp(skip);
     // The directory lock needs to know the real platform.
-    const args = [...ports, '--detach', '--storage', hidesProcesses ? 'inmemory' : 'simplefile'];
-    if (hasTls) args.push('--tls');
+    const args = [...ports, '--detach', '--tls', '--storage', hidesProcesses ? 'inmemory' : 'simplefile'];
     await run(clusterProgram, ...args);
     let pids = nodes().flatMap((node) => node.process?.pid ?? []);
     onTestFinished(() => pids.forEach((pid) => process.kill(pid, 'SIGKILL')));
@@ -120,9 +115,8 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
   });
 
   it('runs an application with each transport and storage backend', async ({ skip }) => {
-    const { run, hasTls, isOldDeno } = await setUp(skip);
-    if (isOldDeno) console.log('running gRPC without TLS, because Deno 2.8 panics with it');
-    const setups = [hasTls ? 'tcp/level/tls' : 'tcp/level', hasTls && !isOldDeno ? 'grpc/file/tls' : 'grpc/file'];
+    const { run } = await setUp(skip);
+    const setups = ['tcp/level/tls', 'grpc/file/tls'];
     const output = await run('tests/platforms/application.mjs', 'memory/memory', ...setups);
     expect(output.split('\n')).toEqual(['memory/memory 3 3', ...setups.map((setup) => `${setup} 3 6`)]);
   });

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
-import { setImmediate } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 
 /** A gRPC client that cancels its calls. Like real clients, it makes no new call on a connection after a GOAWAY. */
@@ -12,11 +11,7 @@ export class CancelingClient {
   constructor(address: string) {
     this.session = connect(`http://${address}`).on('error', () => {});
     this.session.on('goaway', (code) => this.goaways.push(code));
-    onTestFinished(async () => {
-      // Node.js 20 can loop forever if a session is destroyed while it handles a reset.
-      await setImmediate();
-      this.session.destroy();
-    });
+    onTestFinished(() => this.session.destroy());
   }
 
   open(path: string): ClientHttp2Stream {

@@ -22,9 +22,7 @@ export class OutputError extends Error {
 
 /** Writes to `stream`: stdout, or its replacement in a test. */
 export function outputTo(stream: Writable & { readonly fd?: number }): Output {
-  // Use `bigint` to avoid a Node.js 20 bug: after a regular stat of a pipe, imports stop resolving symlinks, so
-  // packages installed by pnpm cannot find their dependencies.
-  const isFile = stream.fd !== undefined && fstatSync(stream.fd, { bigint: true }).isFile();
+  const isFile = stream.fd !== undefined && fstatSync(stream.fd).isFile();
   const file = isFile ? stream.fd : undefined;
   let failure: OutputError | undefined;
   // Without a listener the error would end the program with a stack trace.

@@ -27,8 +27,10 @@ export function forceExit(): never {
   process.abort();
 }
 
-/** Replaces the program with one that only exits, which ends all other threads. Returns before Node.js 22.15. */
+/** Replaces the program with one that only exits, which ends all other threads. Returns in Deno, which lacks `execve`. */
 function exitByExec(code: number): void {
-  const { execve } = process as { execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => never };
-  execve?.(process.execPath, [process.execPath, '-e', `process.exit(${code})`], { ...process.env, NODE_OPTIONS: '' });
+  process.execve?.(process.execPath, [process.execPath, '-e', `process.exit(${code})`], {
+    ...process.env,
+    NODE_OPTIONS: '',
+  });
 }

@@ -203,8 +203,9 @@ function describeLeafRisks({ chain }: Credentials, host: string | undefined): st
     risks.push(`${title} is not valid for ${host}; clients that connect to that host will reject it`);
   }
   const { modulusLength = Infinity } = certificate.publicKey.asymmetricKeyDetails ?? {};
+  // Only Bun loads such a key.
   if (modulusLength < 2048) {
-    risks.push(`${title} has a weak ${modulusLength}-bit key, which Node.js 24 rejects; reissue it with 2048 bits`);
+    risks.push(`${title} has a weak ${modulusLength}-bit key, which Node.js rejects; reissue it with 2048 bits`);
   }
   return risks;
 }

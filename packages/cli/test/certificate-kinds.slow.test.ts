@@ -194,7 +194,6 @@ describe('a certificate that peers will reject is an error if strict, and otherw
   });
 });
 
-// The Node.js version decides whether this fails when the files are loaded or only in the handshake.
 test('rejects SHA-1', async () => {
   await expect(open(filesOf({ hash: 'sha1' }))).rejects.toThrow(/weak hash, such as SHA-1/);
 });

@@ -7,7 +7,6 @@ import { closeSync, openSync } from 'node:fs';
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import nodeTls from 'node:tls';
-import { Worker } from 'node:worker_threads';
 import { StorageError } from '@raft/core';
 import { joinCluster } from '../dist/index.js';
 
@@ -60,22 +59,6 @@ async function handshake(options) {
 }
 
 const cases = {
-  async 'starts if dns.getDefaultResultOrder returns a function, as in Bun 1.3'() {
-    dns.getDefaultResultOrder = () => () => 'ipv6first';
-    const { app } = await start({ ephemeral: true, stateMachine });
-    assert.equal((await app.read(['defaults'])).order, 'ipv6first');
-  },
-
-  async 'reports a startup error if a terminating worker does not keep the process alive, as in Bun 1.3'() {
-    const terminate = Reflect.get(Worker.prototype, 'terminate');
-    Worker.prototype.terminate = async function () {
-      const code = await terminate.call(this);
-      await sleep(100, undefined, { ref: false });
-      return code;
-    };
-    await assert.rejects(start({ directory: `${process.argv[1]}/data` }), StorageError);
-  },
-
   async 'gives the worker the defaults of node:dns and node:net, and the environment'() {
     const expected = { order: 'ipv4first', servers: [addresses[1]], autoSelect: false, attemptMs: 1234, zone: 'a' };
     dns.setDefaultResultOrder(expected.order);

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -57,15 +57,8 @@ const files = {
   'agent.cjs': `require('node:fs').writeSync(1, 'preloaded\\n');`,
   // Without the loader, Node.js takes this file for CommonJS, and prints a warning before the import fails.
   'compiled.cjs': machine(`return 'compiled';`),
-  'hooks.mjs': `export const load = (url, context, next) =>
-    next(url, url.endsWith('/compiled.cjs') ? { ...context, format: 'module' } : context);`,
-  'loader.mjs': `import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);`,
-  // This mock installs its hooks in the same threads as tsx does.
-  'node_modules/tsx/package.json': JSON.stringify({ exports: { '.': './index.mjs', './esm': './index.mjs' } }),
-  'node_modules/tsx/index.mjs': `
-    import threads from 'node:worker_threads';
-    export * from '../../hooks.mjs';
-    if (threads.isMainThread || threads.isInternalThread === false) await import('../../loader.mjs');`,
+  'loader.mjs': `import { registerHooks } from 'node:module';
+    registerHooks({ load: (url, context, next) => next(url, url.endsWith('/compiled.cjs') ? { ...context, format: 'module' } : context) });`,
 };
 
 /** Returns a listener for the lines of stderr that acts as a debugger without support for workers. */
@@ -84,16 +77,8 @@ function debugMainThread(): (line: string) => void {
 /** Returns the lines that the application prints. */
 async function run(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string[]> {
   const cwd = await temporaryDirectory();
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(join(cwd, name)), { recursive: true });
-    await writeFile(join(cwd, name), text);
-  }
-  // Node.js 26 deprecates module.register, and Node.js 20 has no alternative.
-  const running = promisify(execFile)(process.execPath, ['--no-deprecation', ...args], {
-    cwd,
-    env,
-    timeout: 60_000,
-  });
+  for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text);
+  const running = promisify(execFile)(process.execPath, args, { cwd, env, timeout: 60_000 });
   createInterface(running.child.stderr!).on('line', debugMainThread());
   const { stdout, stderr } = await running;
   expect(stderr.replaceAll(/^(?:Debugger|For help|Waiting for the debugger).*\s*/gm, '')).toBe('');
@@ -108,15 +93,14 @@ describe('thread: true with development tools', () => {
   it('passes on every flag, except preloaded modules and flags that a worker refuses', async () => {
     const flags = ['--max_old_space_size=500', '--title', 'app', '-r', './spy.cjs', '--max-http-header-size', '9000'];
     expect(await run([...flags, 'app.mjs'], { NODE_OPTIONS: '--use-openssl-ca --insecure-http-parser' })).toEqual([
-      '--insecure-http-parser --no-deprecation --max-http-header-size=9000',
+      '--insecure-http-parser --max-http-header-size=9000',
       'closed',
     ]);
   });
 
-  it('treats the flags of a configuration file like the others', async ({ skip }) => {
-    skip(Number.parseInt(process.versions.node) < 24, 'needs Node.js 24 for node.config.json');
+  it('treats the flags of a configuration file like the others', async () => {
     expect(await run(['--no-warnings', '--experimental-default-config-file', 'app.mjs'])).toEqual([
-      '--max-http-header-size=9000 --no-addons --no-deprecation --no-warnings',
+      '--max-http-header-size=9000 --no-addons --no-warnings',
       'closed',
     ]);
     const args = ['--no-warnings', '--experimental-config-file=loader.json', 'app.mjs'];
@@ -146,10 +130,10 @@ describe('thread: true with development tools', () => {
   });
 
   it.each([
-    ['./loader.mjs', ['app.mjs']],
-    ['tsx', ['--input-type=module', '--eval', app]],
-  ])('loads a state machine that needs --import %s', async (loader, main) => {
-    const args = ['--import', loader, '--expose-gc', ...main];
+    ['a file', ['app.mjs']],
+    ['--eval', ['--input-type=module', '--eval', app]],
+  ])('loads a state machine that needs --import, in an application that starts from %s', async (_, main) => {
+    const args = ['--import', './loader.mjs', '--expose-gc', ...main];
     expect(await run(args, { MACHINE: 'compiled.cjs' })).toEqual(['compiled']);
   });
 });

@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import nodeTls from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -17,12 +16,11 @@ describe('thread: true', () => {
     'reports a thread that dies as a fatal error, and ends the locks and jobs',
     'forms a cluster with a discover function, TLS and a state machine, and hands it over',
     'closes no file descriptor of the application when it stops',
-    'starts if dns.getDefaultResultOrder returns a function, as in Bun 1.3',
-    'reports a startup error if a terminating worker does not keep the process alive, as in Bun 1.3',
     'gives the worker the defaults of node:dns and node:net, and the environment',
     'requires tls.DEFAULT_MIN_VERSION and DEFAULT_ECDH_CURVE',
     'offers only the default TLS versions and ciphers',
     'prefers tls.minVersion to a lower tls.DEFAULT_MAX_VERSION',
+    'trusts the CAs of tls.setDefaultCACertificates',
     ...(isLong
       ? [
           'runs defineObjects with shared',
@@ -32,11 +30,6 @@ describe('thread: true', () => {
         ]
       : []),
   ])('%s', runCase);
-
-  it('trusts the CAs of tls.setDefaultCACertificates', async ({ task, skip }) => {
-    skip(!('setDefaultCACertificates' in nodeTls), 'needs Node.js 22.19');
-    await runCase(task.name);
-  });
 
   async function runCase(title: string): Promise<void> {
     const tls = makeAuthority('test CA').issue('node', ['127.0.0.1']);

@@ -9,7 +9,6 @@ import {
 } from 'node:http2';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { setImmediate } from 'node:timers/promises';
 import { startNode } from '@raft/core';
 import { type KvNode, KvStateMachine } from '@raft/kv';
 import { onTestFinished } from 'vitest';
@@ -63,11 +62,7 @@ export class Client {
 
   constructor({ url }: { url: string }, tls: SecureClientSessionOptions = {}) {
     this.session = connect(url, { maxSessionMemory: 1000, ...tls }).on('error', () => {});
-    onTestFinished(async () => {
-      // Node.js 20 can loop forever if a session is destroyed while it handles a reset.
-      await setImmediate();
-      this.session.destroy();
-    });
+    onTestFinished(() => this.session.destroy());
   }
 
   open(name: string, headers: OutgoingHttpHeaders = {}): { stream: ClientHttp2Stream; outcome: Promise<Outcome> } {

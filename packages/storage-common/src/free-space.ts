@@ -6,10 +6,7 @@ export interface BlockCounts {
   readonly frsize?: number | undefined;
 }
 
-/**
- * Returns undefined for an impossible result, which must not pass for a full disk. FUSE often reports no blocks, and
- * Bun 1.3 can report a block size of 0, or negative counts.
- */
+/** Returns undefined for an impossible result, which must not pass for a full disk. FUSE often reports no blocks. */
 export function availableBytes({ bavail, blocks, bsize, frsize }: BlockCounts): number | undefined {
   const unit = frsize || bsize;
   return unit > 0 && blocks > 0 && bavail >= 0 && bavail <= blocks ? bavail * unit : undefined;

@@ -146,9 +146,6 @@ export class Listener {
   }
 
   #onSession(session: ServerHttp2Session): void {
-    // grpc-js reads `session.socket.remoteAddress` when a session closes. Node.js has cleared `socket` by then, but
-    // Bun 1.3 has not, and throws.
-    session.prependOnceListener('close', () => Object.defineProperty(session, 'socket', { value: undefined }));
     const name = remoteName(session.socket);
     const connection = this.#byName.get(name);
     if (connection === undefined) return session.destroy();

@@ -2,14 +2,13 @@
 export const bulkFrameBytes: number = 256 * 1024;
 
 /**
- * Frees a buffer that nothing else refers to, unless `bytes` covers only part of it. With a small heap, recent versions
- * of V8 run a full garbage collection for about every 15 MB of buffers that are left to the collector. Does nothing on
- * Node.js 20, which has neither `transfer` nor that problem.
+ * Frees a buffer that nothing else refers to, unless `bytes` covers only part of it. With a small heap, V8 runs a
+ * full garbage collection for about every 15 MB of buffers that are left to the collector.
  */
 export function freeBuffer(bytes: Uint8Array): void {
   if (bytes.length === 0 || bytes.length !== bytes.buffer.byteLength) return;
   try {
-    (bytes.buffer as { transfer?(length: number): unknown }).transfer?.(0);
+    (bytes.buffer as ArrayBuffer).transfer(0);
   } catch {
     // The runtime does not allow this buffer to be detached, so it is left to the collector.
   }

@@ -18,9 +18,6 @@ function receive(sizes: number[], { slackBytes = 0, isTraced = false } = {}): bo
   for (let at = 0; at < stream.length; at += 100_000) {
     const part = stream.subarray(at, at + 100_000);
     const buffer = new ArrayBuffer(part.length + slackBytes);
-    // Node.js 20 lacks `transfer`.
-    if (!Reflect.has(buffer, 'transfer'))
-      Reflect.set(buffer, 'transfer', () => structuredClone(buffer, { transfer: [buffer] }));
     socket.emit('data', Buffer.from(buffer, 0, part.length).fill(part));
     freed.push(buffer.byteLength === 0);
   }

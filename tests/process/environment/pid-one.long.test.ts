@@ -52,8 +52,7 @@ test.concurrent('a server whose disk hangs exits after the shutdown timeout', as
   running.signal('SIGTERM');
   const { code, stderr } = await running.ended;
   context.expect(stderr).toContain('forcing exit');
-  // The signal that ends abort(3) depends on the processor.
-  context.expect(String(code)).toMatch('execve' in process ? /^137$/ : /^SIG(SEGV|TRAP|ILL)$/);
+  context.expect(code).toBe(137);
 });
 
 test.concurrent('a healthy server still shuts down gracefully', async (context) => {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
-import util from 'node:util';
+import { getSystemErrorMap } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 
@@ -90,9 +90,10 @@ function startError(program: string, code: string): NotDoneError {
       : `command not found: ${program}`;
     return new NotDoneError(message, exitCodes.commandNotFound);
   }
-  // Bun and Deno lack this function, so a named import would keep the whole client from starting there.
-  const errors = (util as Partial<typeof util>).getSystemErrorMap?.().values() ?? [];
-  const [, description] = [...errors].find(([name]) => name === code) ?? [];
+  const [, description] =
+    getSystemErrorMap()
+      .values()
+      .find(([name]) => name === code) ?? [];
   return new NotDoneError(
     `cannot run ${program} (${code})${description ? `: ${description}` : ''}`,
     exitCodes.cannotRun,

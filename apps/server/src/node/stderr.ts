@@ -12,8 +12,7 @@ const retryMs = 20;
 export function openStderr(): Output {
   // Node.js writes its own warnings here. Without an error listener, a closed pipe would crash the process.
   process.stderr.on('error', () => {});
-  // Without `bigint`, Node.js 20 no longer resolves links when it imports a module.
-  const isPipe = fstatSync(2, { bigint: true }).isFIFO();
+  const isPipe = fstatSync(2).isFIFO();
   if (!isPipe && !process.stderr.isTTY) return process.stderr;
   try {
     const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;

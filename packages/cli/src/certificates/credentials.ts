@@ -74,8 +74,6 @@ export async function predictRejection(
 ): Promise<string | undefined> {
   // A client's certificate may come from a different CA than the servers', so its own files say nothing about trust.
   if (chain === undefined || !usages.includes('serverAuth')) return undefined;
-  // Before version 1.5, Bun cannot run the server side of a handshake on a stream.
-  if (/^1\.[0-4]\./.test(process.versions['bun'] ?? '')) return describeChain(chain, ca, usages);
   const options: SecureContextOptions = { ...pem, minVersion: minTlsVersion() };
   const code = await handshakeWithSelf(options, usages.includes('clientAuth'));
   if (code === undefined) return undefined;
@@ -89,14 +87,14 @@ function explainFailure(chain: Chain, code: string): string {
   }
   // The signature of a root is never checked.
   const signed = chain.map(({ certificate }) => certificate).filter((certificate) => !isSelfIssued(certificate));
-  if (signed.some(({ raw }) => sha1Signatures.some((oid) => raw.includes(oid, 0, 'hex')))) return weakHash;
+  if (signed.some(({ signatureAlgorithmOid }) => sha1Signatures.has(signatureAlgorithmOid))) return weakHash;
   // Deno reports most failures as an unknown issuer, even if the chain is complete.
   const known = failures[code] === unknownIssuer && chain.some(isAnchor) ? undefined : failures[code];
   return known ?? 'run "openssl verify" on it for details';
 }
 
-/** The encoded OIDs of SHA-1 with RSA and with ECDSA. Node.js 20 does not report a certificate's signature algorithm. */
-const sha1Signatures = ['06092a864886f70d010105', '06072a8648ce3d0401'];
+/** The OIDs of SHA-1 with RSA and with ECDSA. */
+const sha1Signatures = new Set(['1.2.840.113549.1.1.5', '1.2.840.10045.4.1']);
 const weakHash = 'it is signed with a weak hash, such as SHA-1; reissue it with SHA-256';
 const weakKey = 'a key in its chain is too weak; reissue it with ECDSA or at least 2048-bit RSA';
 const unknownIssuer = 'append the intermediate CAs to it, or specify its root CA with --tls-ca';
@@ -150,7 +148,7 @@ function describeLeaf(leaf: Link, nodeId: string | undefined, usages: readonly T
 
 function describeNodeId({ certificate, title }: Link, nodeId: string | undefined): string | undefined {
   if (nodeId === undefined) return undefined;
-  // This avoids `toLegacyObject`, which in Node.js 20 permanently breaks `node:tls` if that module is loaded later.
+  // This avoids `toLegacyObject`, which in Node.js 26.15 permanently breaks `node:tls` if that module is loaded later.
   const names = {
     subject: { CN: commonNamesOf(certificate) },
     subjectaltname: certificate.subjectAltName,

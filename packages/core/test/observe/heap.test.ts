@@ -31,7 +31,7 @@ function processWith(containerMiB: number, totalMiB: number, ...execArgv: string
     constants: {},
   };
   const getBuiltinModule = () => builtins as never;
-  return { execArgv, versions: { node: '24.0.0' }, constrainedMemory: () => containerMiB * MiB, getBuiltinModule };
+  return { execArgv, versions: { node: '26.0.0' }, constrainedMemory: () => containerMiB * MiB, getBuiltinModule };
 }
 
 // The totals are those that each version reports.

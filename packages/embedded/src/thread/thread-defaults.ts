@@ -7,27 +7,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { customServers, minTlsVersion } from '@raft/net/internal';
 import type { ResolvedOptions } from '../options.js';
 
-type DnsOrder = ReturnType<typeof dns.getDefaultResultOrder>;
-
 /** A value is undefined if the worker should keep its own. */
 export interface ThreadDefaults {
   readonly nameServers: readonly string[] | undefined;
-  readonly dnsOrder: DnsOrder | undefined;
-  readonly autoSelectFamily: boolean | undefined;
-  readonly attemptTimeoutMs: number | undefined;
+  readonly dnsOrder: ReturnType<typeof dns.getDefaultResultOrder>;
+  readonly autoSelectFamily: boolean;
+  readonly attemptTimeoutMs: number;
   readonly tlsProperties: Readonly<Record<string, unknown>>;
   readonly caCertificates: readonly string[] | undefined;
 }
 
-/** Node.js 20 lacks these functions. */
-const caStore = tls as {
-  getCACertificates?(): string[];
-  setDefaultCACertificates?(certificates: readonly string[]): void;
-};
-
 /** Reads this thread's defaults for a member with the given `tls` option. */
 export function readDefaults(option: ResolvedOptions['tls']): ThreadDefaults {
-  const dnsOrder = dns.getDefaultResultOrder?.() as DnsOrder | (() => DnsOrder) | undefined;
   const names = [
     'DEFAULT_MIN_VERSION',
     'DEFAULT_CIPHERS',
@@ -39,26 +30,25 @@ export function readDefaults(option: ResolvedOptions['tls']): ThreadDefaults {
   if (tls.DEFAULT_MAX_VERSION >= minTlsVersion(option?.minVersion)) names.push('DEFAULT_MAX_VERSION');
   return {
     nameServers: customServers(),
-    // Bun 1.3 returns a function that returns the order.
-    dnsOrder: typeof dnsOrder === 'function' ? dnsOrder() : dnsOrder,
-    autoSelectFamily: net.getDefaultAutoSelectFamily?.(),
-    attemptTimeoutMs: net.getDefaultAutoSelectFamilyAttemptTimeout?.(),
+    dnsOrder: dns.getDefaultResultOrder(),
+    autoSelectFamily: net.getDefaultAutoSelectFamily(),
+    attemptTimeoutMs: net.getDefaultAutoSelectFamilyAttemptTimeout(),
     tlsProperties: Object.fromEntries(names.map((name) => [name, Reflect.get(tls, name)])),
     // Loading the list takes time, and a `ca` replaces it.
-    caCertificates: option !== undefined && option.ca === undefined ? caStore.getCACertificates?.() : undefined,
+    caCertificates: option !== undefined && option.ca === undefined ? tls.getCACertificates() : undefined,
   };
 }
 
 export function applyDefaults(defaults: ThreadDefaults): void {
   const { nameServers, dnsOrder, autoSelectFamily, attemptTimeoutMs, tlsProperties, caCertificates } = defaults;
   if (nameServers !== undefined) dns.setServers(nameServers);
-  if (dnsOrder !== undefined) dns.setDefaultResultOrder(dnsOrder);
-  if (autoSelectFamily !== undefined) net.setDefaultAutoSelectFamily(autoSelectFamily);
-  if (attemptTimeoutMs !== undefined) net.setDefaultAutoSelectFamilyAttemptTimeout(attemptTimeoutMs);
+  dns.setDefaultResultOrder(dnsOrder);
+  net.setDefaultAutoSelectFamily(autoSelectFamily);
+  net.setDefaultAutoSelectFamilyAttemptTimeout(attemptTimeoutMs);
   // Skip unchanged values, because Bun validates and rewrites the cipher list when it is assigned.
   for (const [name, value] of Object.entries(tlsProperties))
     if (Reflect.get(tls, name) !== value) Reflect.set(tls, name, value);
   // With --use-openssl-ca, the list lacks OpenSSL's certificates, so setting an unchanged list would remove them.
-  if (caCertificates !== undefined && !isDeepStrictEqual(caCertificates, caStore.getCACertificates?.()))
-    caStore.setDefaultCACertificates?.(caCertificates);
+  if (caCertificates !== undefined && !isDeepStrictEqual(caCertificates, tls.getCACertificates()))
+    tls.setDefaultCACertificates(caCertificates);
 }

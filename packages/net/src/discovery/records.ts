@@ -55,8 +55,7 @@ function systemServers(): string {
 export function customServers(): string[] | undefined {
   const system = new Set([initialServers, systemServers()]);
   // `setServers` replaces the functions of the module that it is called on.
-  // Bun 1.3 lacks `dns.promises.getServers`.
-  const lists = [dns.promises, dns].filter((module) => 'getServers' in module).map((module) => module.getServers());
+  const lists = [dns.promises.getServers(), dns.getServers()];
   return lists.find((servers) => !system.has(servers.join()));
 }
 

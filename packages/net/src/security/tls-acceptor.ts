@@ -38,10 +38,6 @@ export function tlsAcceptor(options: TlsAcceptorOptions): (socket: Socket) => vo
     handshakeTimeout: handshakeTimeoutMs,
     ...(protocol === undefined ? {} : { ALPNProtocols: [protocol].flat() }),
   });
-  // Bun 1.3 ignores that event, so every handshake would time out without an explanation.
-  if (server.listenerCount('connection') === 0) {
-    throw new Error('this runtime cannot start TLS on an accepted connection; use Node.js, Deno, or Bun 1.5 or later');
-  }
   server.on('secureConnection', (socket) => {
     // HTTP/2 does not handle socket errors after its session ends, and an unhandled error would crash the process.
     socket.on('error', () => {});

@@ -26,7 +26,7 @@ async function assertCurrentSnapshot(storage: Storage, restored: Restored, allow
   assert.ok(found?.equals(pattern(dataBytes, index)), `snapshot ${index} has the wrong data`);
 }
 
-/** Avoids `deepEqual`, which on Node.js 24 needs gigabytes of memory to describe how two large buffers differ. */
+/** Avoids `deepEqual`, which needs too much time and memory to describe how two large buffers differ. */
 async function assertData(storage: Storage, expected: Uint8Array): Promise<void> {
   const found = await currentSnapshot(storage);
   assert.ok(found !== undefined, 'there is no snapshot');

@@ -50,7 +50,7 @@ describe.each([8, 100, 5000])('a command of %i bytes', (length) => {
     try {
       structuredClone(sent, { transfer: [sent.buffer as ArrayBuffer] });
     } catch (error) {
-      // Node.js 20 copies a buffer that cannot be transferred, and later versions throw.
+      // A buffer that several copies share cannot be transferred.
       expect(error).toMatchObject({ name: 'DataCloneError' });
     }
     expect(kept).toEqual(view);
