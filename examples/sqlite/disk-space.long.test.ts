@@ -16,10 +16,10 @@ const insert = { sql: 'INSERT INTO t VALUES (1)' };
 const count = { sql: 'SELECT count(*) AS n FROM t' };
 const patient = { timeoutMs: 60_000 };
 
-/** Mounts a disk that holds two copies of the 20 MB database, but not three. */
-function smallDisk({ skip }: TestContext): string {
+/** Mounts a disk that holds this many copies of the 20 MB database, but not one more. */
+function smallDisk({ skip }: TestContext, copies = 2): string {
   const directory = temporaryDirectory();
-  const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=56m', 'tmpfs', directory]);
+  const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${copies * 20 + 16}m`, 'tmpfs', directory]);
   skip(status !== 0, 'requires root and tmpfs support');
   onTestFinished(() => void spawnSync('umount', ['--lazy', directory]));
   return directory;
@@ -69,47 +69,49 @@ test('two copies are enough for a founder that restores a backup', async (contex
   expect(await node.read(count, patient)).toEqual([{ n: 40 }]);
 });
 
-test.for(['catch up', 'be repaired', 'resume an installation'])(
-  'two copies are enough to %s',
-  async (goal, context) => {
-    const disk = smallDisk(context);
-    const start = cluster(['1', '2', '3']);
-    const others = [await start('1', temporaryDirectory()), await start('2', temporaryDirectory())];
-    const { node } = others[0]!;
-    let member = await start('3', disk);
-    for (const command of [fill, insert]) await node.propose(command, patient);
-    await member.node.barrier(patient);
-    // The member that stops or differs must be a follower.
-    if (member.node.status().role === 'leader') await node.transferLeadership('1', patient);
-    if (goal === 'be repaired') {
-      await node.propose(insert, patient);
-      member.database.apply([{ index: member.database.appliedIndex(), term: 1, command: insert }]);
-      await node.check({ repair: true, ...patient });
-    } else {
-      await member.stop();
-      await node.propose(insert, patient);
-      const missed = node.status().commitIndex;
-      // A leader keeps its log for a follower that it has heard from recently.
-      await vi.waitFor(
-        async () => {
-          await node.propose({ sql: 'DELETE FROM t WHERE false' }, patient);
-          for (const other of others) await other.node.snapshot(patient);
-          for (const other of others) expect(other.node.status().firstIndex).toBeGreaterThan(missed);
-        },
-        { timeout: 30_000, interval: 1000 },
-      );
-      member = await start('3', disk);
-    }
-    if (goal === 'resume an installation') {
-      const restore = member.database.restore.bind(member.database);
-      vi.spyOn(member.database, 'restore').mockImplementation((chunks, index) => restore(interrupted(chunks), index));
-      await member.failed;
-      await member.stop();
-      member = await start('3', disk);
-    }
-    expect(await member.node.read(count, patient)).toEqual([{ n: 42 }]);
-  },
-);
+test.for([
+  [2, 'catch up'],
+  [2, 'resume an installation'],
+  // A repair also saves the differing state.
+  [3, 'be repaired'],
+] as const)('%i copies are enough to %s', async ([copies, goal], context) => {
+  const disk = smallDisk(context, copies);
+  const start = cluster(['1', '2', '3']);
+  const others = [await start('1', temporaryDirectory()), await start('2', temporaryDirectory())];
+  const { node } = others[0]!;
+  let member = await start('3', disk);
+  for (const command of [fill, insert]) await node.propose(command, patient);
+  await member.node.barrier(patient);
+  // The member that stops or differs must be a follower.
+  if (member.node.status().role === 'leader') await node.transferLeadership('1', patient);
+  if (goal === 'be repaired') {
+    await node.propose(insert, patient);
+    member.database.apply([{ index: member.database.appliedIndex(), term: 1, command: insert }]);
+    await node.check({ repair: true, ...patient });
+  } else {
+    await member.stop();
+    await node.propose(insert, patient);
+    const missed = node.status().commitIndex;
+    // A leader keeps its log for a follower that it has heard from recently.
+    await vi.waitFor(
+      async () => {
+        await node.propose({ sql: 'DELETE FROM t WHERE false' }, patient);
+        for (const other of others) await other.node.snapshot(patient);
+        for (const other of others) expect(other.node.status().firstIndex).toBeGreaterThan(missed);
+      },
+      { timeout: 30_000, interval: 1000 },
+    );
+    member = await start('3', disk);
+  }
+  if (goal === 'resume an installation') {
+    const restore = member.database.restore.bind(member.database);
+    vi.spyOn(member.database, 'restore').mockImplementation((chunks, index) => restore(interrupted(chunks), index));
+    await member.failed;
+    await member.stop();
+    member = await start('3', disk);
+  }
+  expect(await member.node.read(count, patient)).toEqual([{ n: 42 }]);
+});
 
 test('a snapshot during a digest does not make a third copy', async (context) => {
   const database = open(smallDisk(context));
