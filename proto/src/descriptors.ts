@@ -10,9 +10,5 @@ export interface FileDescriptor {
 
 /** The .proto files of this package by name. */
 export const fileDescriptors: ReadonlyMap<string, FileDescriptor> = new Map(
-  descriptors.map(([name, base64]) => [name, { name, bytes: fromBase64(base64) }]),
+  descriptors.map(([name, base64]) => [name, { name, bytes: Uint8Array.fromBase64(base64) }]),
 );
-
-function fromBase64(text: string): Uint8Array {
-  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
-}

@@ -23,7 +23,7 @@ export function describe(value: unknown): string {
   if (isInstance(value, Date)) return `Date ${value.getTime()}`;
   if (isError(value) || isInstance(value, RegExp)) return String(value);
   if (isInstance(value, ArrayBuffer)) return describe(new Uint8Array(value));
-  if (isBytes(value)) return `bytes ${value.reduce((text, byte) => text + hex[byte], '')}`;
+  if (isBytes(value)) return `bytes ${value.length === 0 ? '' : value.toHex()}`;
   if (isInstance(value, Map))
     return `Map {${describeAll([...value])
       .toSorted()
@@ -41,5 +41,3 @@ export function describe(value: unknown): string {
 }
 
 const describeAll = (values: readonly unknown[]): string[] => Array.from(values, describe);
-
-const hex = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));

@@ -19,7 +19,7 @@ export const journal = ({ defineStateMachine }) =>
     queries: { ids: (state) => state.ids },
   });
 
-if (process.argv[1] === import.meta.filename) {
+if (import.meta.main) {
   const [checkout, transport, id, peers] = process.argv.slice(2);
   const [core, { nodeService }, { memoryStorage }, transports] = await Promise.all(
     ['core', 'service', 'storage-memory', `transport-${transport}`].map((name) => load(checkout, name)),

@@ -1,4 +1,4 @@
-import { asUtf8, toBase64 } from '../encoding.js';
+import { asUtf8 } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 
 /** One line of an export: the state of a key at a revision. */
@@ -41,5 +41,5 @@ export function entryLine({ key, value, ttlMs }: Entry, revision: number, encodi
 
 function field(name: 'key' | 'value', bytes: Uint8Array, encoding: Encoding): Readonly<Record<string, string>> {
   const text = encoding === 'utf8' ? asUtf8(bytes) : undefined;
-  return text === undefined ? { [`${name}Base64`]: toBase64(bytes) } : { [name]: text };
+  return text === undefined ? { [`${name}Base64`]: bytes.toBase64() } : { [name]: text };
 }

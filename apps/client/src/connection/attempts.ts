@@ -65,14 +65,13 @@ export class Attempts implements Connector {
   /** The protocol detected on each mismatched server; undefined while detection is in progress. */
   readonly #speaks = new Map<Address, string | undefined>();
   readonly #checks: Promise<void>[] = [];
-  #rejectAll: (error: RaftError) => void = () => {};
+  readonly #allSpeakOther = Promise.withResolvers<never>();
   /** Rejects once all servers are known to speak the other transport, or TLS. Never resolves. */
-  readonly allSpeakOther: Promise<never>;
+  readonly allSpeakOther: Promise<never> = this.#allSpeakOther.promise;
 
   constructor(cluster: Cluster, connector: Connector) {
     this.#cluster = cluster;
     this.#connector = connector;
-    this.allSpeakOther = new Promise((_, reject) => (this.#rejectAll = reject));
     this.allSpeakOther.catch(() => {});
   }
 
@@ -153,6 +152,6 @@ export class Attempts implements Connector {
     if (spoken === undefined || !addresses.every((one) => this.#speaks.get(one) === spoken)) return;
     const what = `${addresses.join(', ')} ${addresses.length > 1 ? 'use' : 'uses'} ${spoken}`;
     const message = `${what}${speaksTls ? '' : `, not ${transport}`}: ${adviseToSpeak(spoken)}`;
-    this.#rejectAll(new RaftError('RAFT_CHANNEL_REFUSED', message));
+    this.#allSpeakOther.reject(new RaftError('RAFT_CHANNEL_REFUSED', message));
   }
 }

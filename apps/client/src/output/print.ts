@@ -1,6 +1,6 @@
 import type { KvItem } from '@raft/kv';
 import { escapeControls } from '@raft/cli/internal';
-import { asUtf8, toBase64 } from '../encoding.js';
+import { asUtf8 } from '../encoding.js';
 import type { Encoding } from '../encoding.js';
 
 /** Encodes a key and a value for JSON. If one of them is not UTF-8, both are base64, and `encoding` says so. */
@@ -13,7 +13,7 @@ export function jsonOf(
   if (key !== undefined && (parts.value === undefined || value !== undefined)) {
     return { key, ...(value === undefined ? {} : { value }), encoding: 'utf8' };
   }
-  return { key: toBase64(parts.key), ...(parts.value ? { value: toBase64(parts.value) } : {}), encoding: 'base64' };
+  return { key: parts.key.toBase64(), ...(parts.value ? { value: parts.value.toBase64() } : {}), encoding: 'base64' };
 }
 
 /** Encodes a key with its value and metadata for JSON. Fields that do not apply are undefined, and so are omitted. */
@@ -24,7 +24,7 @@ export function itemJson(item: KvItem, encoding: Encoding): object {
 
 /** Returns a value, as raw bytes or base64, followed by a line feed. */
 export function rawOf(value: Uint8Array, encoding: Encoding): Uint8Array {
-  return Buffer.concat([encoding === 'base64' ? Buffer.from(toBase64(value)) : value, Buffer.from('\n')]);
+  return Buffer.concat([encoding === 'base64' ? Buffer.from(value.toBase64()) : value, Buffer.from('\n')]);
 }
 
 /**
@@ -32,9 +32,9 @@ export function rawOf(value: Uint8Array, encoding: Encoding): Uint8Array {
  * base64.
  */
 export function shown(bytes: Uint8Array, encoding: Encoding): string {
-  if (encoding === 'base64') return toBase64(bytes);
+  if (encoding === 'base64') return bytes.toBase64();
   const text = asUtf8(bytes);
-  if (text === undefined) return `base64:${toBase64(bytes)}`;
+  if (text === undefined) return `base64:${bytes.toBase64()}`;
   return escapeControls(text) === text ? text : escapeControls(JSON.stringify(text));
 }
 

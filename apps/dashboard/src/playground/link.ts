@@ -79,15 +79,11 @@ async function compress(text: string): Promise<string> {
   const bytes = new Uint8Array(
     await readAll(new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'))),
   );
-  return btoa(String.fromCodePoint(...bytes))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replaceAll('=', '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 async function decompress(code: string): Promise<string> {
-  const binary = atob(code.replaceAll('-', '+').replaceAll('_', '/'));
-  const bytes = Uint8Array.from(binary, (letter) => letter.codePointAt(0) ?? 0);
+  const bytes = Uint8Array.fromBase64(code, { alphabet: 'base64url' });
   let length = 0;
   const limit = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, output) {

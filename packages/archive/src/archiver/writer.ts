@@ -83,7 +83,7 @@ export class ArchiveWriter {
   async skipTo(page: RowLogPage, isNewHistory: boolean): Promise<void> {
     await this.#closeSegment();
     const history = isNewHistory || this.end === undefined ? this.#number + 1 : this.end.history;
-    const start = { index: page.through, time: this.end?.start.time ?? 0, mark: toBase64(page.mark) };
+    const start = { index: page.through, time: this.end?.start.time ?? 0, mark: page.mark.toBase64() };
     this.end = { clusterUuid: page.clusterUuid, history, start };
     this.needsBackupFrom = page.through;
     await this.#startSegment({});
@@ -111,7 +111,7 @@ export class ArchiveWriter {
     if (stepBack || switched || (this.#segment?.bytes ?? Infinity) >= MAX_SEGMENT_BYTES)
       await this.#startSegment({ stepBack, switched });
     await this.#segment!.append({ index: page.through, time, mark: page.mark, entries: page.entries });
-    this.end = { ...end, start: { index: page.through, time, mark: toBase64(page.mark) } };
+    this.end = { ...end, start: { index: page.through, time, mark: page.mark.toBase64() } };
     this.logBytes += page.entries.length;
     if (switched !== undefined) this.needsBackupFrom = switched.lastIndex;
   }
@@ -186,5 +186,3 @@ export class ArchiveWriter {
     return bytes;
   }
 }
-
-const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');

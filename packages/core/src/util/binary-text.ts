@@ -14,4 +14,5 @@ export function fromBinaryText(text: string): Uint8Array {
   return bytes;
 }
 
-export const toBase64 = (bytes: Uint8Array): string => btoa(toBinaryText(bytes));
+/** Treats a detached array as empty, for which the built-in method would throw. */
+export const toBase64 = (bytes: Uint8Array): string => (bytes.length === 0 ? '' : bytes.toBase64());

@@ -80,7 +80,7 @@ function describeType(value: unknown): string {
 }
 
 /** UTF-8 cannot represent a lone surrogate, so an identifier with one would change on the wire and on disk. */
-export const hasLoneSurrogate = (text: string): boolean => /\p{Surrogate}/u.test(text);
+export const hasLoneSurrogate = (text: string): boolean => !text.isWellFormed();
 
 /** Long enough for any host name. */
 export const maxZoneLength = 255;

@@ -94,8 +94,7 @@ class SharedBackend implements Backend {
   #state: WorkerState;
   #failure: RaftError | undefined;
   #onFatal: ((error: RaftError) => void) | undefined;
-  #requestStop!: (options: { readonly leave: boolean }) => void;
-  readonly #stopRequested = new Promise<{ readonly leave: boolean }>((resolve) => (this.#requestStop = resolve));
+  readonly #stopRequested = Promise.withResolvers<{ readonly leave: boolean }>();
   #isClosingRole = false;
   #deadline = Infinity;
   /** Kept for a takeover while this process is closing. */
@@ -171,7 +170,7 @@ class SharedBackend implements Backend {
 
   async stop(leave: boolean): Promise<void> {
     this.#deadline = realTime.now() + maxCloseMs;
-    this.#requestStop({ leave });
+    this.#stopRequested.resolve({ leave });
     // Closing a role has its own timeout, but `Roles.find` cannot check the deadline while it waits for the disk.
     if (!(await finishesWithin(this.#running, maxOwnTakeoverMs)) && !this.#isClosingRole) {
       throw new StorageError(
@@ -201,7 +200,7 @@ class SharedBackend implements Backend {
     for (let role: Role | undefined = first; role !== undefined;) {
       this.#assume(role);
       // If both have happened, finish the takeover first: the previous host relies on it.
-      const next = await Promise.race([role.ended, this.#stopRequested]);
+      const next = await Promise.race([role.ended, this.#stopRequested.promise]);
       this.#role = undefined;
       for (const channel of this.#channels) channel.close();
       this.#channels.clear();

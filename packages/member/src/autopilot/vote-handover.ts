@@ -68,8 +68,7 @@ export class VoteHandover {
     if (this.#ending !== undefined) return this.#ending.done;
     const { clock, timing } = this.#context;
     this.begin(options);
-    let resolve!: () => void;
-    const done = new Promise<void>((settle) => (resolve = settle));
+    const { promise: done, resolve } = Promise.withResolvers<void>();
     this.#ending = { startedAt: clock.now(), timeoutMs: options.timeoutMs ?? timing.warnAfterMs, done, resolve };
     return done;
   }

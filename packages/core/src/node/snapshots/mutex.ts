@@ -5,8 +5,8 @@ export class Mutex {
   /** Acquires the lock and resolves with a function that releases it. */
   lock(): Promise<() => void> {
     const before = this.#last;
-    let unlock = (): void => {};
-    this.#last = new Promise((resolve) => (unlock = resolve));
+    const { promise, resolve: unlock } = Promise.withResolvers<void>();
+    this.#last = promise;
     return before.then(() => unlock);
   }
 }

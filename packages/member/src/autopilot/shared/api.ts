@@ -104,7 +104,7 @@ export function generateNodeId(random?: Random): NodeId {
   const bytes = new Uint8Array(6);
   if (random === undefined) crypto.getRandomValues(bytes);
   else for (const index of bytes.keys()) bytes[index] = random() * 256;
-  return `node-${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+  return `node-${bytes.toHex()}`;
 }
 
 export function isGeneratedId(id: NodeId): boolean {
