@@ -1,14 +1,16 @@
-import { defineStateMachine, seededRandom, startNode } from '@raft/core';
+import { ChannelError, defineStateMachine, seededRandom, startNode } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { busyClock } from '../../../tests/support/busy-clock.js';
 import { connect, nodeService } from '../src/index.js';
+import { watch } from './fakes/outcome.js';
+import { connectWorld } from './fakes/world.js';
 
 const times = <T>(count: number, make: (index: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
 
 /** A node and its client on one event loop, as with `cluster.app`. */
-async function start() {
+async function start({ maxPending, maxInFlight }: { maxPending?: number; maxInFlight?: number } = {}) {
   const clock = busyClock();
   const network = memoryNetwork({ clock });
   const stateMachine = defineStateMachine({
@@ -24,11 +26,12 @@ async function start() {
   });
   const common = { clock, random: seededRandom(1), stateMachine };
   const parts = { storage: memoryStorage(), transport: network.transport, service: nodeService, logger() {} };
-  const node = await clock.done(startNode({ ...common, ...parts, id: '1', bootstrap: { 1: '1' } }));
+  const node = await clock.done(startNode({ ...common, ...parts, maxPending, id: '1', bootstrap: { 1: '1' } }));
   const logged: unknown[] = [];
   const client = connect({
     ...common,
     peers: ['1'],
+    maxInFlight,
     connector: network.connector(),
     logger: (level, _, fields) => void (level === 'warn' && logged.push(fields)),
   });
@@ -51,6 +54,59 @@ test("a client's local reads are queued, unlike local reads on the node itself",
   expect(results).toEqual(times(500, () => 1));
   expect(clock.takeLongestMs()).toBeLessThan(110);
 });
+
+test.each([{ maxInFlight: 2000 }, { maxPending: 2000 }])(
+  'waiting reads keep out neither writes nor subscriptions at %o',
+  async (limit) => {
+    const { clock, client, node, view } = await start(limit);
+    const target = 'maxPending' in limit ? node : client;
+    const reads: { readonly code: string }[] = [];
+    /** Fills the slots of the reads that have been served. */
+    const flood = (): void =>
+      void reads.push(...times(reads.length === 0 ? 2001 : 300, () => watch(target.read(['page']))));
+    for (const call of [() => target.propose(['add']), () => node.barrier(), () => view(1)]) {
+      flood();
+      await clock.done<unknown>(call());
+    }
+    const count = (code: string): number => reads.filter((read) => read.code === code).length;
+    expect(count('RAFT_OVERLOADED')).toBeGreaterThan(0);
+    expect(count('done')).toBeLessThan(1500);
+  },
+);
+
+test.each([{ maxInFlight: 10 }, { maxPending: 10 }])('waiting writes do not keep out reads at %o', async (limit) => {
+  const { clock, client, node } = await start(limit);
+  const target = 'maxPending' in limit ? node : client;
+  const writes = times(11, () => watch(target.propose(['add'])));
+  await clock.done(target.read(['page']));
+  await clock.until(() => writes.every(({ settled }) => settled), 'the writes end');
+  expect(writes.at(-1)!.code).toBe('RAFT_OVERLOADED');
+});
+
+test.each([
+  [1000, 2000],
+  [1500, 1500 + 1000],
+])(
+  '%i reads that wait for 3 s take %i requests, so that their retries cannot fill the connection',
+  async (reads, requests) => {
+    const request = vi.fn(
+      (_: Uint8Array, { timeoutMs }: { timeoutMs: number }) =>
+        new Promise((_resolve, reject) =>
+          clock.setTimer(clock.now() + timeoutMs, () =>
+            reject(new ChannelError('RAFT_TIMEOUT', 'no response', 'maybe')),
+          ),
+        ),
+    );
+    const connector = { connect: () => ({ closed: false, request, close() {} }) };
+    const { clock, client } = connectWorld({ peers: ['a'], connector: connector as never });
+    times(reads, () => watch(client.read('page')));
+    clock.advanceSync(2500);
+    await clock.settle();
+    clock.advanceSync(500);
+    client.close();
+    expect(request).toHaveBeenCalledTimes(requests);
+  },
+);
 
 test('within the budget, all listeners of a query get a result together', async () => {
   const { clock, logged, node, view } = await start();

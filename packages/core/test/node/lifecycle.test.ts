@@ -14,8 +14,9 @@ test('calls before start or after stop are rejected with maybeDone false', async
   cluster = testCluster({ ids: ['1'] });
   const { node } = cluster.member('1');
   const refused = { code: 'RAFT_NODE_STOPPED', maybeDone: false };
-  await expect(node.propose('a')).rejects.toMatchObject(refused);
-  await expect(node.read('all')).rejects.toMatchObject(refused);
+  const early = [watch(node.propose('a')), watch(node.read('all'))];
+  await cluster.clock.settle();
+  expect(early).toMatchObject([{ error: refused }, { error: refused }]);
   await cluster.elect();
   await node.stop();
   await expect(node.propose('a')).rejects.toMatchObject(refused);

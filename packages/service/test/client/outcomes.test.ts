@@ -181,10 +181,10 @@ describe.each(worlds)('a write that was definitely not applied (%s)', (_client, 
     new OverloadedError("the leader's disk is full", 'RAFT_STORAGE_FULL'),
     new StorageError('RAFT_STORAGE_IO', 'cannot write'),
   ])("fails with the server's error if a retry cannot help: %s", async (error) => {
-    const { servers, client } = world();
+    const { clock, servers, client } = world();
     servers.on('a', respondsWith(error));
     const write = watch(client.propose('k'));
-    await new Promise(setImmediate);
+    await clock.turn();
     expect(write.code).toBe(error.code);
     expect(write.message).toBe(error.message);
     expect(servers.order).toBe('a');

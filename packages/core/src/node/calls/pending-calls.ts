@@ -26,6 +26,19 @@ export interface TimedCall<T> extends PendingCall<T> {
 /** Why a call ends before its outcome is known. */
 export type Expiry = 'deadline' | 'abort';
 
+/**
+ * Each lane has its own `maxPending`, so that a flood of one kind of call cannot keep out the others.
+ *
+ * - `writes`: commands, and administrative calls.
+ * - `queries`: reads that may wait for the time budget.
+ * - `urgentReads`: the reads that forwarded writes, locks, watches and new subscriptions depend on.
+ */
+export type Lane = 'writes' | 'queries' | 'urgentReads';
+
+interface LaneCount {
+  size: number;
+}
+
 /** Tracks all of a node's unsettled calls and their deadlines, using a single timer for the earliest deadline. */
 export class PendingCalls {
   readonly clock: Clock;
@@ -33,7 +46,7 @@ export class PendingCalls {
   readonly #delayMs: () => number;
   /** Returns what to append to the message of a call that has timed out after `timeoutMs`. */
   explainTimeout: (timeoutMs: number) => string = () => '';
-  #size = 0;
+  readonly #lanes: Record<Lane, LaneCount> = { writes: { size: 0 }, queries: { size: 0 }, urgentReads: { size: 0 } };
   #timer: Timer | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
   /** Creates the error for calls added after `stop`. */
@@ -51,7 +64,12 @@ export class PendingCalls {
 
   /** The total weight of the pending calls. */
   get size(): number {
-    return this.#size;
+    const { writes, queries, urgentReads } = this.#lanes;
+    return writes.size + queries.size + urgentReads.size;
+  }
+
+  sizeOf(lane: Lane): number {
+    return this.#lanes[lane].size;
   }
 
   /**
@@ -63,10 +81,11 @@ export class PendingCalls {
     { timeoutMs = this.defaultTimeoutMs, signal }: CallOptions,
     expired: (why: Expiry) => RaftError,
     weight: number = 1,
+    lane: Lane = 'writes',
   ): TimedCall<T> {
-    const call = new Pending(this.clock.now() + timeoutMs, weight, caller, expired, this.#ended);
+    const call = new Pending(this.clock.now() + timeoutMs, weight, this.#lanes[lane], caller, expired, this.#ended);
     if (signal !== undefined) call.unwatch = onAbort(signal, () => call.expire('abort'));
-    this.#size += weight;
+    call.lane.size += weight;
     this.#byDeadline.add(call);
     if (this.#stopError !== undefined) call.reject(this.#stopError());
     else if (call.deadline < this.#timerAt) this.#setTimer(call.deadline);
@@ -119,7 +138,7 @@ export class PendingCalls {
   }
 
   readonly #ended = (call: Pending): void => {
-    this.#size -= call.weight;
+    call.lane.size -= call.weight;
     if (!call.isCancelled) this.#byDeadline.cancel(call);
   };
 }
@@ -128,6 +147,7 @@ export class PendingCalls {
 class Pending implements TimedCall<unknown>, Cancellable {
   readonly deadline: number;
   readonly weight: number;
+  readonly lane: LaneCount;
   isCancelled = false;
   isStarted = false;
   /** Stops listening to the caller's signal. */
@@ -139,12 +159,14 @@ class Pending implements TimedCall<unknown>, Cancellable {
   constructor(
     deadline: number,
     weight: number,
+    lane: LaneCount,
     caller: PendingCall<unknown>,
     expired: (why: Expiry) => RaftError,
     ended: (call: Pending) => void,
   ) {
     this.deadline = deadline;
     this.weight = weight;
+    this.lane = lane;
     this.#caller = caller;
     this.#expired = expired;
     this.#ended = ended;
