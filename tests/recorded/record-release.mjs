@@ -13,7 +13,7 @@ import { pack, unpack } from './directories.mjs';
 import { commits, hasKind } from './kinds.mjs';
 import { recordArchive } from './release-archive.mjs';
 import { ids, recordCluster, recordScratch } from './release-cluster.mjs';
-import { contentsOf, notebook } from './release-data.mjs';
+import { contentsOf, notebook, recordedTtlMs } from './release-data.mjs';
 import { recordJoint } from './release-joint.mjs';
 import { applications, recordReplay } from './release-replay.mjs';
 import { recordRows, rowSetups } from './release-rows.mjs';
@@ -44,7 +44,7 @@ const { core, encodeCompareAndSet, fileStorage, joinCluster, levelStorage, memor
 const { KvClient, kvService, KvStateMachine } = library;
 
 const commandVersion = new KvStateMachine().commandVersions?.latest ?? 0;
-const ttlMs = 3_600_000;
+const ttlMs = recordedTtlMs(commandVersion);
 // The default contains the host name.
 const owner = commandVersion >= 2 && { owner: 'recorder' };
 
@@ -113,6 +113,10 @@ async function write({ node, kv, app }, phase) {
   if (commandVersion >= 3) {
     await kv.set(name('renewed'), 'x');
     await kv.expire(name('renewed'), ttlMs);
+  }
+  if (commandVersion >= 4) {
+    await kv.set(name('updated'), '1', { ttlMs });
+    await kv.json(name('')).update('updated', (count) => count + 1);
   }
   await kv.set(name('expired'), 'x', { ttlMs: 1 });
   while (await kv.get(name('expired'))) await sleep(10);

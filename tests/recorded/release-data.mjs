@@ -46,3 +46,9 @@ export function notebook({ defineStateMachine, structuredCodec }) {
   const of = (/** @type {readonly unknown[]} */ [name]) => (name === 'note' ? 1 : 0);
   return Object.assign(create(), { commandVersions: { latest: 1, automatic: 0, of } });
 }
+
+/**
+ * From command version 4 on, the start of a single voter takes up to a day from the keys of an old recording.
+ * @param {number} commandVersion
+ */
+export const recordedTtlMs = (commandVersion) => (commandVersion >= 4 ? 7 * 86_400_000 : 3_600_000);

@@ -14,7 +14,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { releases } from '../support/releases.js';
 import { unpack } from './directories.mjs';
 import { recordingOf, releasesWith } from './recordings.js';
-import { contentsOf, notebook } from './release-data.mjs';
+import { contentsOf, notebook, recordedTtlMs } from './release-data.mjs';
 import { shops } from './release-tables.mjs';
 
 /** A directory that `record-release.mjs` wrote with the code of a release. */
@@ -113,11 +113,12 @@ describe.each(releases.filter(({ commandVersion }) => commandVersion > 0))('data
     it('keeps TTLs, lock owners and finished jobs from both the snapshot and the log', async () => {
       const { kv } = await start();
       const locks = await kv.locks();
+      const ttlMs = recordedTtlMs(release.commandVersion);
       for (const phase of ['snapshot', 'log']) {
-        expect((await kv.listPage(`${phase}/ttl`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
+        expect((await kv.listPage(`${phase}/ttl`)).items).toMatchObject([{ ttlMs }]);
         expect(await kv.once(`${phase}/once`, () => 'again', { rememberMs: Infinity })).toEqual({ ran: false });
         if (release.commandVersion >= 3)
-          expect((await kv.listPage(`${phase}/renewed`)).items).toMatchObject([{ ttlMs: 3_600_000 }]);
+          expect((await kv.listPage(`${phase}/renewed`)).items).toMatchObject([{ ttlMs }]);
         if (!hasVersion2) continue;
         expect(locks.filter((lock) => lock.name.startsWith(phase))).toMatchObject([
           { name: `${phase}/lock`, holders: [{ owner: 'a' }], waiters: 1 },

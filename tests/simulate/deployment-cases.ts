@@ -7,12 +7,19 @@ export const scenarioNames: string[] = [openings, ...Object.values(families)].fl
 
 /** Plays one named scenario, and resolves with the end of the log if it fails. The seed draws what `fixed` leaves open. */
 export async function failureOf(name: string, seed: number, fixed: Choices = {}): Promise<string | undefined> {
-  const family = (['incidents', 'outages', 'scratch'] as const).find((each) => name in families[each]) ?? 'scripts';
+  const family =
+    (['incidents', 'outages', 'scratch', 'downtime'] as const).find((each) => name in families[each]) ?? 'scripts';
   const plan =
     name in openings ? { opening: name, scenarios: [] } : { opening: 'simultaneousStarts', scenarios: [name] };
   const { failure, log } = await simulateDeployment(
     { seed, log: true },
-    { family, ...plan, ...fixed, ...(family === 'scratch' && { storage: family }) },
+    {
+      family,
+      ...plan,
+      ...fixed,
+      ...(family === 'scratch' && { storage: family }),
+      ...(family === 'downtime' && { storage: 'directory' }),
+    },
   );
   return failure && [log[0], ...log.slice(-40)].join('\n');
 }

@@ -29,6 +29,7 @@ export const levels: Levels = {
   },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
+  downtime: deployment({ family: 'downtime' }),
   directory: deployment({ storage: 'directory' }),
   scratch: deployment({ storage: 'scratch' }),
   memory: deployment({ storage: 'memory' }),

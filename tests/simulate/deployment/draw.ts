@@ -1,6 +1,7 @@
 import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import type { DeploymentProfile } from './profile.js';
 import { changes } from './scenarios/changes.js';
+import { downtime } from './scenarios/downtime.js';
 import { healings } from './scenarios/healing.js';
 import { incidents } from './scenarios/incidents.js';
 import { openings } from './scenarios/openings.js';
@@ -14,6 +15,7 @@ export const families: Record<DeploymentProfile['family'], Readonly<Record<strin
   scripts: { ...changes, ...healings },
   outages,
   scratch,
+  downtime,
 };
 
 /** The parameters that are fixed instead of drawn. `scenarios` names the faults. */
@@ -29,9 +31,18 @@ function drawFamily(rng: Rng, nodes: number | undefined, { app, storage }: Choic
   return (storage ?? 'directory') !== 'directory' || rng.chance(0.8) ? 'scripts' : 'outages';
 }
 
+/** Most of these runs have one voter, with or without learners. */
+function drawDowntime(rng: Rng, nodes: number | undefined): Choices {
+  const instances = nodes ?? rng.pick([1, 1, 1, 2, 3, 3]);
+  const voters = instances < 3 || rng.chance(0.3) ? 1 : 3;
+  const platform = voters === instances && rng.chance(0.5) ? 'peers' : 'exact';
+  return { instances, voters, platform, storage: 'directory', advertisesNames: false, removeAfterMs: 60_000 };
+}
+
 export function drawDeployment(rng: Rng, nodes: number | undefined, fixed: Choices = {}): DeploymentProfile {
   const { family = drawFamily(rng, nodes, fixed) } = fixed;
-  const kind = family === 'scratch' ? 'incidents' : family;
+  if (family === 'downtime') fixed = { ...drawDowntime(rng, nodes), ...fixed };
+  const kind = family === 'scratch' || family === 'downtime' ? 'incidents' : family;
   const pick = <const T>(options: Record<typeof kind, readonly T[]>): T => rng.pick(options[kind]);
   const all = ['exact', 'cached', 'partial', 'healthChecked', 'seeds'] as const;
   // Scripts inject their own discovery faults, and their time limits assume that there are no others.

@@ -9,7 +9,7 @@ export const MAX_SKEW_MS = 100;
 
 /** The parameters of one run. */
 export interface DeploymentProfile {
-  readonly family: 'incidents' | 'scripts' | 'outages' | 'scratch';
+  readonly family: 'incidents' | 'scripts' | 'outages' | 'scratch' | 'downtime';
   /** How the instances find each other: through one of four kinds of DNS, a list of seeds, or fixed peers. */
   readonly platform: 'exact' | 'cached' | 'partial' | 'healthChecked' | 'seeds' | 'peers';
   readonly cacheMs: number;

@@ -13,6 +13,7 @@ import { discoveryFaults } from './platform/discovery.js';
 import { drawDeployment, families } from './draw.js';
 import type { Choices } from './draw.js';
 import { carelessSituations, demandAppProgress, failRestore, keepBursting } from './scenarios/careless.js';
+import { downtimeSituations } from './scenarios/downtime.js';
 import { openings } from './scenarios/openings.js';
 import { beginDeploy, deploySituations, finishDeploys } from './scenarios/versions.js';
 import { World } from './world.js';
@@ -21,6 +22,8 @@ import type { Scenario } from './world.js';
 export function deploymentCoverage({ app, family, storage }: Choices): SituationCounter {
   if (app === 'versioned') return new SituationCounter(deploySituations, []);
   if (app === 'careless') return new SituationCounter(carelessSituations, []);
+  if (family === 'downtime')
+    return new SituationCounter([...Object.keys(families.downtime), ...downtimeSituations], []);
   const drawn = [
     openings,
     families.incidents,

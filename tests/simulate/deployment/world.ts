@@ -214,12 +214,12 @@ export class World {
   }
 
   /** Fails the run unless `condition` becomes true in time. */
-  async until(what: string, timeoutMs: number, condition: () => boolean): Promise<void> {
+  async until(what: string, timeoutMs: number, condition: () => boolean, pollMs: number = POLL_MS): Promise<void> {
     const states = (): string => this.running.map(describe).join('; ');
     const deadline = this.agenda.now + timeoutMs;
     while (!condition()) {
       must(this.agenda.now < deadline, () => `waited ${Math.round(timeoutMs)} ms for ${what}: ${states()}`);
-      await this.sleep(POLL_MS);
+      await this.sleep(pollMs);
     }
   }
 
