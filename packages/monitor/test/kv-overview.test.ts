@@ -105,6 +105,20 @@ test('shows a requested run as due now', async () => {
   expect((await overview()).jobs).toMatchObject([{ nextInMs: 0, isOverdue: false, runs: [] }]);
 });
 
+test.each([60_000, Infinity])(
+  'reports a failed run of once that is not retried, with rememberMs %d',
+  async (rememberMs) => {
+    const { kv, overview, metrics } = await start({ showNames: true });
+    const call = kv.once('charge', async () => Promise.reject(new Error('declined')), {
+      rememberMs,
+      ifInterrupted: 'skip',
+    });
+    await expect(call).rejects.toThrow('declined');
+    expect((await overview()).jobs).toMatchObject([{ name: 'charge', isFailing: true }]);
+    expect(await metrics()).toContain('\nraft_kv_failed_runs_total 1\n');
+  },
+);
+
 test('reports a failed run of once until it succeeds', async () => {
   const { kv, overview, metrics } = await start({ showNames: true });
   await expect(

@@ -18,7 +18,7 @@ export function attachMonitoring(store: KvStore, memory: KvMemory | undefined, {
   if (instruments === undefined) return;
   const wallNow = (): number => clock.wallNow?.() ?? Date.now();
   const jobs = new JobRecords(store);
-  store.onTtlWrite = (pair) => jobs.written(pair);
+  store.onWrite = (pair) => jobs.written(pair);
 
   // A replay of the log takes no time, and the locks of cron jobs are held and waited for while nothing runs.
   const replayIndex = node.status().lastIndex;

@@ -60,7 +60,7 @@ export class JobRecords {
     return this.#cronFailures + this.#onceFailures;
   }
 
-  /** Must be called for each write of a key with a TTL. */
+  /** Must be called for each write of a record of `once`. */
   written({ bytes, keyStart, keyEnd }: Pair): void {
     const prefixEnd = Math.min(keyStart + onceBytes.length, keyEnd);
     if (compareSpans(bytes, keyStart, prefixEnd, onceBytes, 0, onceBytes.length) !== 0) return;
@@ -78,7 +78,7 @@ export class JobRecords {
       if (record?.outcome !== 'failed') return [];
       if (!key.endsWith(failedSuffix)) return { key, record };
       const marker = key.slice(0, -failedSuffix.length);
-      // A permanent record of a later run does not reach `written`.
+      // The record of a later run does not reach `written` if it arrives in a snapshot.
       return this.#store.map.get(marker) === undefined ? { key: marker, record } : [];
     });
   }
