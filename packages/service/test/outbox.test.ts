@@ -140,6 +140,27 @@ it.each(['before', 'after'])(
   },
 );
 
+it('skips the result of a restart that began before the listener had finished', async () => {
+  const { clock, leader, done, connected, responses } = await setUp();
+  await done(leader.propose(['add', 'a']));
+  const seen: string[][] = [];
+  const { promise, resolve: finish } = Promise.withResolvers<void>();
+  const client = connected(['3']);
+  client.subscribe(['pending', 5], (pending) => (seen.push(pending), promise));
+  await clock.until(() => seen.length === 1, 'the first result');
+  await done(leader.propose(['add', 'b']));
+  const { promise: delay, resolve: respond } = Promise.withResolvers<void>();
+  responses.delay = delay;
+  client.subscribe(['pending', 5], () => {});
+  await clock.advance(100);
+  await done(leader.propose(['sent', 'a']));
+  finish();
+  await clock.settle();
+  respond();
+  await clock.until(() => seen.length > 1, 'the next result');
+  expect(seen).toEqual([['a'], ['b']]);
+});
+
 it('keeps calling asynchronous and synchronous listeners of a query under constant writes', async () => {
   const { clock, leader, connected, sleep } = await setUp();
   const client = connected(['1']);

@@ -130,6 +130,23 @@ test('beyond the budget, listeners take turns with writes, none starves, and the
   expect(logged).toEqual([{ event: 'subscriptions_behind', query: 'page' }]);
 });
 
+test('a queued result that lacks the writes of an asynchronous listener is not passed to it', async () => {
+  const { clock, client, node, view } = await start();
+  const others = await view(1000);
+  const seen: number[] = [];
+  const { promise, resolve: finish } = Promise.withResolvers<void>();
+  client.subscribe(['page', 0], (n) => (seen.push(n), promise));
+  await clock.until(() => seen.length === 1, 'the first result');
+  await clock.done(node.propose(['add']));
+  await clock.pass(2000);
+  await clock.done(node.propose(['add']));
+  await clock.until(() => others[0]!.at(-1) === 3, 'the result is queued for the other listeners');
+  await clock.done(node.propose(['add']));
+  finish();
+  await clock.until(() => seen.length === 2, 'the next result');
+  expect(seen).toEqual([1, 4]);
+});
+
 test('a queued listener is not called after its subscription has ended', async () => {
   const { clock, node, view } = await start();
   const seen = await view(500);

@@ -51,7 +51,7 @@ test('Overloaded: uncommitted commands are limited by bytes, and a commit frees 
 });
 
 test('Overloaded: pending calls are limited to maxPending, and every call that ends frees its slot', async () => {
-  cluster = testCluster({ options: { maxPending: 4 } });
+  cluster = testCluster({ options: { maxPending: 3 } });
   const { node } = await cluster.elect();
   const signal = AbortSignal.abort();
   for (let round = 0; round < 5; round++) {
@@ -62,13 +62,14 @@ test('Overloaded: pending calls are limited to maxPending, and every call that e
       watch(node.read('all')),
       watch(node.read('throw')),
       watch(node.read('never', { timeoutMs: 50 })),
+      watch(node.proposeMany(['done', 'done'])),
       watch(node.propose('one too many')),
       watch(node.read('all')),
     ];
     await cluster.clock.advance(60);
     expect(outcomes.map((outcome) => outcome.end)).toEqual([
       ...['done', 'RAFT_INVALID_ARGUMENT', 'RAFT_ABORTED', 'done', 'no such query', 'RAFT_TIMEOUT'],
-      ...['RAFT_OVERLOADED', 'RAFT_OVERLOADED'],
+      ...['done', 'RAFT_OVERLOADED', 'RAFT_OVERLOADED'],
     ]);
   }
 });

@@ -249,7 +249,7 @@ describe('a rejected expiry', () => {
     await cluster.set('key', 100);
     const { leader } = cluster;
     for (const follower of cluster.followers) cluster.stalled.add(follower.id);
-    const blocker = leader.node.barrier();
+    const blocker = leader.node.registerSession();
     await cluster.advance(300);
     expect(leader.warnings).toEqual(['failed to expire 1 leases or keys; will retry']);
     cluster.stalled.clear();
