@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../support/cleanup.js';
 type Part = 'core' | 'codec' | 'log';
 
 // Move the baseline forward when a change allocates less, or when an increase is justified.
-const baseline = '4223ae3';
+const baseline = 'f5570e83';
 /** The log's allocation varies between 10 and 12 bytes from run to run. */
 const noiseBytes = 2;
 

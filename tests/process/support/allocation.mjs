@@ -69,7 +69,7 @@ async function coreSubject() {
       if (member.written > 0) raft.persisted(member.written, now);
       if (now >= raft.deadline) raft.tick(now);
       if (raft.role === 'leader')
-        for (let i = 0; i < batchSize && raft.refusal(data.length) === undefined; i++) raft.propose(data, now);
+        for (let i = 0; i < batchSize && raft.validateProposal(data.length) === undefined; i++) raft.propose(data, now);
       const { messages, write } = raft.flush(now);
       member.written = write?.sequence ?? 0;
       for (const message of messages) members[voters.indexOf(message.to)].inbox.push(message);

@@ -19,7 +19,8 @@ const discard = async () => {};
 const storage = Object.assign(memoryStorage(), {
   createSnapshot: async () => ({ write: discard, commit: discard, abort: discard }),
 });
-const stateMachine = Object.assign(new KvStateMachine(), { snapshot: pieces });
+// Without hasIsolatedSnapshots, the node would keep a copy of the chunks that storage has not taken yet.
+const stateMachine = Object.assign(new KvStateMachine(), { snapshot: pieces, hasIsolatedSnapshots: true });
 const transport = memoryNetwork().transport({ nodeId: '1', address: '1' });
 const node = createNode({ id: '1', bootstrap: { 1: '1' }, storage, transport, stateMachine });
 await node.start();
