@@ -17,7 +17,7 @@ export class AppModule {}
 `;
 
 const compilerOptions = {
-  target: 'es2026',
+  target: 'esnext',
   module: 'nodenext',
   types: ['node'],
   strict: true,
@@ -28,42 +28,48 @@ const compilerOptions = {
 };
 
 test.for([
-  { version: 11, type: 'commonjs' },
-  { version: 12, type: 'module' },
-])('the recipe works with NestJS $version as $type', { timeout: 600_000 }, async ({ version, type }, context) => {
-  if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
-  const cwd = temporaryDirectory();
-  const shell = async (command: string): Promise<void> =>
-    expect(await launch('/bin/sh', ['-c', command], { cwd }).ended).toMatchObject({ code: 0 });
-  await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));
-  await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-  await writeFile(join(cwd, 'app.module.ts'), appModule);
-  for (const { file, text } of blocksOf('docs/coordination/nestjs-and-pino.md')) {
-    if (file !== undefined) await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
-  }
-  const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@${version}`).join(' ');
-  await shell(`npm install ${nest} typescript@5 @types/node@20 --prefer-offline --no-audit --no-fund`);
-  await installFromBuild(cwd);
-  await shell('npx tsc');
+  { version: 11, type: 'commonjs', typescript: 5 },
+  { version: 12, type: 'module', typescript: 7 },
+])(
+  'the recipe works with NestJS $version as $type',
+  { timeout: 600_000 },
+  async ({ version, type, typescript }, context) => {
+    if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
+    const cwd = temporaryDirectory();
+    const shell = async (command: string): Promise<void> => {
+      const { code, stdout, stderr } = await launch('/bin/sh', ['-c', command], { cwd }).ended;
+      expect(code, `${command}\n${stdout}\n${stderr}`).toBe(0);
+    };
+    await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));
+    await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+    await writeFile(join(cwd, 'app.module.ts'), appModule);
+    for (const { file, text } of blocksOf('docs/coordination/nestjs-and-pino.md')) {
+      if (file !== undefined) await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
+    }
+    const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@${version}`).join(' ');
+    await shell(`npm install ${nest} typescript@${typescript} @types/node@26 --prefer-offline --no-audit --no-fund`);
+    await installFromBuild(cwd);
+    await shell('npx tsc');
 
-  const port = await freeBasePort();
-  const app = launch(process.execPath, ['main.js'], { cwd, env: { PORT: `${port}`, DASHBOARD_PORT: `${port + 1}` } });
-  onTestFinished(() => app.kill('SIGKILL'));
-  await app.says(/sending report/);
-  const post = (): Promise<Response> => fetch(`http://127.0.0.1:${port}/reports`, { method: 'POST' });
-  // A burst must neither bypass the limit nor fail the requests within it.
-  const burst = await Promise.all(Array.from({ length: 300 }, post));
-  const allowed = burst.filter(({ status }) => status !== 429);
-  expect(allowed).toHaveLength(100);
-  for (const response of allowed) expect(await response.json()).toHaveProperty('token');
-  const limited = await post();
-  expect(limited.status).toBe(429);
-  expect(limited.headers.get('Retry-After')).toMatch(/^[1-9]\d?$/);
+    const port = await freeBasePort();
+    const app = launch(process.execPath, ['main.js'], { cwd, env: { PORT: `${port}`, DASHBOARD_PORT: `${port + 1}` } });
+    onTestFinished(() => app.kill('SIGKILL'));
+    await app.says(/sending report/);
+    const post = (): Promise<Response> => fetch(`http://127.0.0.1:${port}/reports`, { method: 'POST' });
+    // A burst must neither bypass the limit nor fail the requests within it.
+    const burst = await Promise.all(Array.from({ length: 300 }, post));
+    const allowed = burst.filter(({ status }) => status !== 429);
+    expect(allowed).toHaveLength(100);
+    for (const response of allowed) expect(await response.json()).toHaveProperty('token');
+    const limited = await post();
+    expect(limited.status).toBe(429);
+    expect(limited.headers.get('Retry-After')).toMatch(/^[1-9]\d?$/);
 
-  // An open dashboard must not delay the shutdown.
-  const events = await fetch(`http://127.0.0.1:${port + 1}/events`);
-  expect(events.status).toBe(200);
-  app.kill('SIGTERM');
-  // NestJS raises the signal again after its hooks have run.
-  expect((await app.ended).code).toBe('SIGTERM');
-});
+    // An open dashboard must not delay the shutdown.
+    const events = await fetch(`http://127.0.0.1:${port + 1}/events`);
+    expect(events.status).toBe(200);
+    app.kill('SIGTERM');
+    // NestJS raises the signal again after its hooks have run.
+    expect((await app.ended).code).toBe('SIGTERM');
+  },
+);
