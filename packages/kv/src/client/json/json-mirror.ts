@@ -1,6 +1,6 @@
 import type { CallOptions, LogIndex } from '@raft/core';
 import { checkType } from '@raft/core/internal';
-import { toBinary, toBytes } from '../../bytes.js';
+import { checkBytes, toBinary, toBytes } from '../../bytes.js';
 import type { KvChange } from '../../types.js';
 import type { JsonChange, JsonItem, JsonMirror } from './json-types.js';
 import type { MirrorItem } from '../mirrors/mirror-items.js';
@@ -63,7 +63,7 @@ export class DecodedItems<Value> {
       signal: mirror.signal,
       get(key: string): JsonItem<Value> | undefined {
         checkType('key', key, 'string');
-        return items.get(toBinary(toBytes(prefix + key)));
+        return items.get(toBinary(toBytes(checkBytes('key', prefix + key))));
       },
       waitFor: (revision: LogIndex, options?: CallOptions) => mirror.waitFor(revision, options),
       close: () => mirror.close(),
