@@ -3,19 +3,17 @@ import { type } from 'arktype';
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { z } from 'zod';
-import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { InvalidValueError, type JsonStore, type StandardSchema } from '../src/index.js';
-import { startCluster } from './support/restartable-cluster.js';
+import { clientOfSharedNode } from './support/shared-node.js';
 
-skipStalls();
+const kv = await clientOfSharedNode();
 
 type AnySchema = StandardSchema<any, any>;
 
 async function open(schema: AnySchema, stored?: unknown) {
-  const kv = (await startCluster(['1'])).connect();
   const raw = kv.json('');
-  if (stored !== undefined) await raw.set('k', stored);
-  return { kv, store: kv.json('', { schema }), stored: async () => (await raw.get('k'))?.value };
+  await (stored === undefined ? raw.delete('k') : raw.set('k', stored));
+  return { store: kv.json('', { schema }), stored: async () => (await raw.get('k'))?.value };
 }
 
 const cents = (euros: number) => euros * 100;
@@ -105,7 +103,6 @@ describe.each<{ name: string } & Record<'user' | 'job' | 'price' | 'converted' |
 });
 
 it('infers the input and output types', async () => {
-  const kv = (await startCluster(['1'])).connect();
   type Store = JsonStore<{ n: number }, { n: string }>;
   const schemas = {
     zod: z.object({ n: z.string().transform(Number) }),
@@ -181,7 +178,7 @@ describe('a write', () => {
   });
 
   it('keeps its call order if the schema validates it twice', async () => {
-    const { kv, store, stored } = await open(point);
+    const { store, stored } = await open(point);
     await Promise.all([store.set('k', { x: 1, other: 1 }), kv.set('k', '2')]);
     expect(await stored()).toBe(2);
   });
