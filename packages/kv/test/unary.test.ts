@@ -42,6 +42,15 @@ describe('the unary service', () => {
     expect(hex(node.proposed[0]!.command)).toBe(hex(encodeSet('k', 'v')));
   });
 
+  it.each<[kvV1.WatchRequest.$Properties, string]>([
+    [{ keys: [text('a')], key: text('b') }, 'cannot be combined'],
+    [{ keys: [text('a')], prefix: text('') }, 'cannot be combined'],
+    [{ keys: [text('a'), text('')] }, 'the key is empty'],
+    [{ keys: Array.from({ length: 65 }, () => text('a')) }, 'too many keys: 65'],
+  ])('rejects a Watch with invalid keys (%#)', async (request, message) => {
+    await expect(service().call('Watch', kvV1.WatchRequest.encode(request).finish())).rejects.toThrow(message);
+  });
+
   it('serves Delete', async () => {
     const { node, call } = service();
     node.onPropose = async () => ({ type: 'delete', existed: true, revision: 4 });

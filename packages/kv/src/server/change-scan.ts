@@ -13,6 +13,8 @@ const bytesPerStep = 256;
 /** A watch that waits for its changes. */
 export interface PendingWatch {
   readonly select: KvSelection | undefined;
+  /** Selects these keys instead of `select`. They are binary strings. */
+  readonly keys?: readonly string[] | undefined;
   /** Narrows the selection. It is called only for changes to the selected keys. */
   readonly accepts?: (change: StoredChange) => boolean;
   /** The watch skips changes below this revision. */
@@ -67,20 +69,21 @@ export class ChangeScan {
 
   add(watch: PendingWatch): void {
     this.#watches.add(watch);
-    const { byText, text } = this.#indexOf(watch);
-    const watches = byText.get(text) ?? new Set();
-    byText.set(text, watches.add(watch));
+    const { byText, texts } = this.#indexOf(watch);
+    for (const text of texts) byText.getOrInsertComputed(text, () => new Set()).add(watch);
   }
 
   delete(watch: PendingWatch): void {
     if (!this.#watches.delete(watch)) return;
     this.#matched.delete(watch);
     this.#dropPartialRevision(watch);
-    const { byText, text } = this.#indexOf(watch);
-    const watches = byText.get(text);
-    watches?.delete(watch);
-    if (watches?.size === 0) byText.delete(text);
-    if (byText.size === 0 && byText !== this.#byKey) this.#byPrefix.delete(text.length);
+    const { byText, texts } = this.#indexOf(watch);
+    for (const text of texts) {
+      const watches = byText.get(text);
+      watches?.delete(watch);
+      if (watches?.size === 0) byText.delete(text);
+      if (byText.size === 0 && byText !== this.#byKey) this.#byPrefix.delete(text.length);
+    }
   }
 
   /** The scan may have paused within a revision, and a response must have all of a revision or none of it. */
@@ -88,12 +91,13 @@ export class ChangeScan {
     while (found.length > 0 && found.at(-1)!.revision === this.#revision && this.#revision >= this.next) found.pop();
   }
 
-  #indexOf({ select }: PendingWatch): { readonly byText: WatchesByText; readonly text: string } {
-    if (select !== undefined && 'key' in select) return { byText: this.#byKey, text: toBinary(select.key) };
+  #indexOf({ select, keys }: PendingWatch): { readonly byText: WatchesByText; readonly texts: readonly string[] } {
+    if (keys !== undefined) return { byText: this.#byKey, texts: keys };
+    if (select !== undefined && 'key' in select) return { byText: this.#byKey, texts: [toBinary(select.key)] };
     const text = select === undefined ? '' : toBinary(select.prefix);
     const byText: WatchesByText = this.#byPrefix.get(text.length) ?? new Map();
     this.#byPrefix.set(text.length, byText);
-    return { byText, text };
+    return { byText, texts: [text] };
   }
 
   /** Whether any watch selects the key. The history copies only the values of those keys. */

@@ -85,6 +85,8 @@ describe('KvClient.watch', () => {
 
   it('fails over to any other server without gaps or duplicates', async () => {
     const { servers, client, clock } = world();
+    // `advance` does not wait for the real event loop, which would run the deferred polls.
+    clock.defer = (task) => void clock.setTimer(clock.now(), task);
     let answered = 0;
     const whole = withChanges(9, 1, 1);
     const shaky: Script = (asked) =>

@@ -13,12 +13,17 @@ import { toBinary } from '../../bytes.js';
 import { HistoryGoneError } from '../../errors.js';
 import type { KvChange, KvChanges, KvSelection } from '../../types.js';
 import type { KeyValueResponse } from '../../wire/response.js';
+import { KeyBatches, type PolledKeys } from './key-batches.js';
 import { type PollPosition, WatchPolls } from './watch-polls.js';
 
 /**
  * How long a server waits for a change before sending an empty response, in milliseconds. Reduced for short timeouts.
  */
 const waitMs = 10_000;
+
+/** A key with larger results polls alone, so that it does not delay the other keys of a batch. */
+const maxBatchedChanges = 32;
+const maxBatchedBytes = 32 * 1024;
 
 const watchRequest = { type: 'watch', kind: 'read', cancelsOnTimeout: true } as const;
 
@@ -35,6 +40,10 @@ export class WatchCursor {
    * revisions are meaningless. Undefined until the watch has a revision.
    */
   #history: History | undefined;
+  /** The selected key as a binary string. Undefined for a prefix. */
+  readonly #key: string | undefined;
+  /** The last poll had a small result. So the watch has caught up, and needs a request for each change. */
+  #isBatched = false;
 
   constructor(
     dispatcher: Dispatcher<KeyValueResponse>,
@@ -46,7 +55,8 @@ export class WatchCursor {
     this.#dispatcher = dispatcher;
     // The caller may reuse its buffer, which must not change a poll that other watches share.
     this.#select = 'key' in select ? { key: new Uint8Array(select.key) } : { prefix: new Uint8Array(select.prefix) };
-    this.#selectionKey = 'key' in select ? `key ${toBinary(select.key)}` : `prefix ${toBinary(select.prefix)}`;
+    this.#key = 'key' in select ? toBinary(select.key) : undefined;
+    this.#selectionKey = 'key' in select ? `key ${this.#key}` : `prefix ${toBinary(select.prefix)}`;
     this.timeoutMs = timeoutMs;
     // A revision often arrives as a string, such as in a Last-Event-ID header.
     this.next = checkInteger('from', fromDecimal(from ?? 0), 0);
@@ -72,17 +82,9 @@ export class WatchCursor {
   poll(signal: AbortSignal, maxWaitMs: number = waitMs): Promise<KvChanges> {
     // Reads fail over to another server after half their timeout, so the long poll must end before then.
     const waitMs = Math.floor(Math.min(maxWaitMs, this.timeoutMs / 4));
-    const { next, timeoutMs } = this;
-    const request = (waitMs: number, position: PollPosition = { fromRevision: next }): PreparedRequest<'watch'> =>
-      this.#request(waitMs, position);
-    const poll = { request, waitMs, timeoutMs, signal };
-    // A request for the current state must not get the response to an earlier request.
-    const mayShare = next > 0 && waitMs > 0 && this.#history?.isCurrent === true;
     const send = (): Promise<KvChanges> =>
-      mayShare
-        ? WatchPolls.of(this.#dispatcher).share(`${waitMs} ${timeoutMs} ${this.#selectionKey}`, next, poll)
-        : LongPolls.of(this.#dispatcher).send(poll);
-    return this.#receive(send, { timeoutMs, signal });
+      this.#key === undefined ? this.#pollAlone(waitMs, signal) : this.#pollKey(this.#key, waitMs, signal);
+    return this.#receive(send, { timeoutMs: this.timeoutMs, signal });
   }
 
   /** Like {@link poll}, but copies the changes and moves `next` past them. */
@@ -90,6 +92,30 @@ export class WatchCursor {
     const { changes, next } = await this.poll(signal, maxWaitMs);
     this.next = Math.max(this.next, next);
     return changes.map(copyChange);
+  }
+
+  /** A request for the current state must not get the response to an earlier request. */
+  #mayShare(waitMs: number): boolean {
+    return this.next > 0 && waitMs > 0 && this.#history?.isCurrent === true;
+  }
+
+  #pollAlone(waitMs: number, signal: AbortSignal): Promise<KvChanges> {
+    const { next, timeoutMs } = this;
+    const request = (waitMs: number, position: PollPosition = { fromRevision: next }): PreparedRequest<'watch'> =>
+      this.#request(waitMs, position);
+    const poll = { request, waitMs, timeoutMs, signal };
+    return this.#mayShare(waitMs)
+      ? WatchPolls.of(this.#dispatcher).share(`${waitMs} ${timeoutMs} ${this.#selectionKey}`, next, poll)
+      : LongPolls.of(this.#dispatcher).send(poll);
+  }
+
+  async #pollKey(key: string, waitMs: number, signal: AbortSignal): Promise<KvChanges> {
+    const poll = { cursor: this, key, waitMs, request: this.#request.bind(this) };
+    const result = await (this.#isBatched && this.#mayShare(waitMs)
+      ? KeyBatches.of(this.#dispatcher).poll(poll, signal)
+      : this.#pollAlone(waitMs, signal));
+    this.#isBatched = isSmall(result.changes);
+    return result;
   }
 
   async #receive(send: () => Promise<KvChanges>, options: CallOptions): Promise<KvChanges> {
@@ -133,12 +159,21 @@ export class WatchCursor {
     throw best;
   }
 
-  #request(waitMs: number, position: PollPosition = { fromRevision: this.next }): PreparedRequest<'watch'> {
+  #request(
+    waitMs: number,
+    position: PollPosition = { fromRevision: this.next },
+    select: KvSelection | PolledKeys = this.#select,
+  ): PreparedRequest<'watch'> {
     // The position of a shared poll can advance between attempts.
     const encode: PreparedRequest['encode'] = (header) =>
-      protoRequest({ watch: { ...this.#select, ...position, waitMs } })(header);
+      protoRequest({ watch: { ...select, ...position, waitMs } })(header);
     return { ...watchRequest, encode, history: this.#history, isLongPoll: waitMs > 0 };
   }
+}
+
+function isSmall(changes: readonly KvChange[]): boolean {
+  if (changes.length === 0 || changes.length > maxBatchedChanges) return false;
+  return changes.reduce((sum, change) => sum + (change.type === 'put' ? change.value.length : 0), 0) <= maxBatchedBytes;
 }
 
 /** The copy can be modified, and does not keep the whole response in memory. */

@@ -12,7 +12,7 @@ export interface PollPosition {
   readonly pollId?: number;
 }
 
-interface WatchPoll extends LongPoll<'watch'> {
+export interface WatchPoll extends LongPoll<'watch'> {
   readonly request: (waitMs: number, position?: PollPosition) => PreparedRequest<'watch'>;
 }
 
