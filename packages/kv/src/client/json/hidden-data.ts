@@ -100,7 +100,7 @@ export class HiddenData {
     const parts = results.map((result) => this.#partOf(result));
     const remaining = new Set(array?.children.values()).difference(new Set(parts));
     if (remaining.size === 0) return parts;
-    const equal = Map.groupBy([...remaining].reverse(), ({ shown }) => JSON.stringify(shown));
+    const equal = Map.groupBy([...remaining].toReversed(), ({ shown }) => JSON.stringify(shown));
     for (const [at, element] of written.entries()) {
       parts[at] ??= equal.get(JSON.stringify(element))?.pop();
       remaining.delete(parts[at]!);
