@@ -45,7 +45,7 @@ async function start({ maxPending, maxInFlight }: { maxPending?: number; maxInFl
     await clock.until(() => seen.every((list) => list.length > 0), 'every listener has a result');
     return Object.assign(seen, { ends });
   }
-  return { clock, client, logged, node, view };
+  return { clock, client, logged, network, node, view };
 }
 
 test("a client's local reads are queued, unlike local reads on the node itself", async () => {
@@ -131,7 +131,7 @@ test('beyond the budget, listeners take turns with writes, none starves, and the
 });
 
 test('a queued result that lacks the writes of an asynchronous listener is not passed to it', async () => {
-  const { clock, client, node, view } = await start();
+  const { clock, client, network, node, view } = await start();
   const others = await view(1000);
   const seen: number[] = [];
   const { promise, resolve: finish } = Promise.withResolvers<void>();
@@ -141,8 +141,12 @@ test('a queued result that lacks the writes of an asynchronous listener is not p
   await clock.pass(2000);
   await clock.done(node.propose(['add']));
   await clock.until(() => others[0]!.at(-1) === 3, 'the result is queued for the other listeners');
+  network.cut('client', '1');
   await clock.done(node.propose(['add']));
   finish();
+  await clock.until(() => others.every((list) => list.at(-1) === 3), 'the queue is served');
+  await clock.pass(100);
+  network.heal();
   await clock.until(() => seen.length === 2, 'the next result');
   expect(seen).toEqual([1, 4]);
 });
