@@ -47,6 +47,10 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       const reason = { ...invalid, message: expect.stringContaining('lone surrogate') };
       expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason })));
       expect(() => a.cron(bad, '* * * * *', () => {})).toThrow('lone surrogate');
+      expect(() => a.kv.json(bad)).toThrow('lone surrogate');
+      const mirror = await a.kv.json('half/mirrored/').mirror();
+      expect(() => mirror.get(bad)).toThrow('lone surrogate');
+      mirror.close();
       expect(await read(c, replaced)).toBe('😀');
       await json.set('half/😀', bad);
       expect(await b.kv.json('half/').get('😀')).toMatchObject({ value: bad });
