@@ -65,5 +65,5 @@ test("the README's state machine runs with the three packages that it installs",
     'node_modules/@raft/core node_modules/@raft/storage-memory node_modules/@raft/transport-memory\n',
   );
   await writeFile(join(cwd, 'counter.ts'), blockWith('defineStateMachine'));
-  expect(await shell(cwd, 'npx -y tsx counter.ts')).toBe('5\n');
+  expect(await shell(cwd, 'node counter.ts')).toBe('5\n');
 });

@@ -41,7 +41,7 @@ test('the Vitest and Jest recipes pass, and exit', { timeout: 1_800_000 }, async
   const plugins = /npm install --save-dev ([^`]+)/.exec(read(page))![1]!;
   const cwd = join(folder, 'app');
   await mkdir(cwd);
-  const runners = `vitest@${devDependencies['vitest']} jest@30 ts-jest@29 typescript@5 @types/jest@30 @types/node@20 ${plugins}`;
+  const runners = `vitest@${devDependencies['vitest']} jest@30 ts-jest@29 typescript@5 @types/jest@30 @types/node@26 ${plugins}`;
   await shell(cwd, `npm install ${runners} --prefix . --prefer-offline --no-audit --no-fund`);
   await installFromBuild(cwd);
   // The typed test uses the install from Git, whose types resolve through `typesVersions`.
