@@ -2,7 +2,8 @@ import { seededRandom } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
 import { isLong } from '../../../../tests/support/tier.js';
-import type { KvClient, KvWatch } from '../../src/index.js';
+import { HistoryGoneError, type KvClient, type KvWatch } from '../../src/index.js';
+import { encodeError } from '../../src/wire/response.js';
 import { watch as follow } from '../support/outcome.js';
 import { silent } from '../support/servers.js';
 import { virtualCluster } from '../support/virtual-cluster.js';
@@ -153,6 +154,15 @@ describe('a batch', () => {
     const { clock, consumers } = await scripted();
     await clock.advance(8010);
     expect(new Set(consumers.map(({ outcome }) => outcome.code))).toEqual(new Set(['RAFT_TIMEOUT']));
+  });
+
+  it('splits up after a gap, so that the server decides for each key', async () => {
+    const { clock, servers, client, consumers } = await scripted();
+    servers.asked.pop()!.raw(encodeError(new HistoryGoneError(2, 9)));
+    await clock.advance(1);
+    expect(servers.asked.map(({ request: { watch } }) => Buffer.from(watch!.key!).toString())).toEqual(keysUpTo(3));
+    expect(consumers.filter(({ outcome }) => outcome.settled)).toEqual([]);
+    client.close();
   });
 
   it('splits up if the server ignores its keys', async () => {
