@@ -2,12 +2,13 @@ import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { InvalidArgumentError } from '@raft/core';
 import { InvalidValueError } from '@raft/kv';
+import { kvV1 } from '@raft/proto';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { type Instance, modes } from './modes.js';
 import { forever, increasing, invalid, read, take, text, untilLogged } from './support.js';
 
-describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start, isMixed }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 
@@ -249,6 +250,24 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       const { items } = await b.kv.listPage('keep/');
       expect(items).toMatchObject([{ lease: lease.id }, { ttlMs: 60_000 }, { ttlMs: 90_000 }]);
     });
+  });
+
+  it('watches of keys that change together share their requests', async ({ onTestFinished }) => {
+    const keys = Array.from({ length: 32 }, (_, at) => `batch/${at}`);
+    const { next: from } = await a.kv.changes({ prefix: 'batch/' }, 0);
+    const watches = keys.map((key) => a.kv.watch({ key }, { from })[Symbol.asyncIterator]());
+    const requests = vi.spyOn(kvV1.WatchRequest, 'encode');
+    onTestFinished(() => requests.mockRestore());
+    for (let round = 0; round < 3; round++) {
+      const { revision } = await b.kv.transaction({ success: keys.map((key) => ({ set: key, value: '' })) });
+      await b.kv.set('batch/unwatched', '');
+      await a.kv.get('batch/unwatched');
+      requests.mockClear();
+      const changes = await Promise.all(watches.map((watch) => watch.next()));
+      expect(changes.map(({ value }) => [text(value.key), value.revision])).toEqual(keys.map((key) => [key, revision]));
+      // The previous release ignores the keys of a batch, so the client stops batching.
+      if (round > 0 && !isMixed) expect(requests.mock.calls.filter(([{ keys }]) => keys?.length)).toHaveLength(2);
+    }
   });
 
   describe.concurrent('watches', () => {
