@@ -112,5 +112,5 @@ export function serve(commands) {
     );
   });
   send({ id: readyId });
-  return () => process.off('disconnect', exit).disconnect();
+  return () => process.off('disconnect', exit).disconnect?.();
 }

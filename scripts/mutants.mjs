@@ -114,7 +114,7 @@ function runTests(files, title) {
 /** @param {string} report */
 function failedTest(report) {
   if (!existsSync(report)) return undefined;
-  /** @type {import('vitest/reporters').JsonTestResults} */
+  /** @type {import('vitest/node').JsonTestResults} */
   const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
   return testResults
     .flatMap(({ name, assertionResults }) =>
