@@ -2,9 +2,11 @@ import { expect, test } from 'vitest';
 import { seed } from '../support/seed.js';
 import { compare } from './overload/compare.js';
 import type { Comparison } from './overload/compare.js';
+import { drawRecoverable, recoveryOf } from './overload/recovery.js';
 import { drawWorkload } from './overload/workload.js';
 
 const WORKLOADS = 200;
+const RECOVERIES = 300;
 
 // Some callers lose by chance, and some because a refusal gives their share to a competitor. So this judges how often that happens.
 // Each limit is about three standard deviations from the average in the manual, because the search runs new seeds every night.
@@ -23,4 +25,17 @@ test(`the overload rule rarely harms a caller of a random application, and often
   expect(worse.length).toBeLessThanOrEqual(18);
   expect(muchWorse).toBeLessThanOrEqual(10);
   expect(muchBetter).toBeGreaterThanOrEqual(12);
+});
+
+test(`an application below 70% of the capacity is back at its full rate 30 s after a disturbance (seed ${seed})`, async () => {
+  const counts = { recovered: 0, degraded: 0, neverHealthy: 0 };
+  for (let number = 0; number < RECOVERIES; number++) {
+    const workload = await drawRecoverable((seed * RECOVERIES + number) % 2 ** 32);
+    const recovery = await recoveryOf(workload);
+    counts[recovery]++;
+    if (recovery === 'degraded') console.log(`degraded: ${JSON.stringify(workload)}`);
+  }
+  console.log(`of ${RECOVERIES}: ${JSON.stringify(counts)}`);
+  expect(counts.degraded).toBe(0);
+  expect(counts.recovered).toBeGreaterThanOrEqual(0.5 * RECOVERIES);
 });

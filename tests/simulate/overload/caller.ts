@@ -6,9 +6,13 @@ import type { CallerPlan } from './workload.js';
 /** One attempt of a job. Its times count from the start of the workload. */
 export interface Attempt {
   readonly id: string;
+  /** The job's number, from 1. The jobs of disturbances count down from -1. */
+  readonly job: number;
   readonly startedAt: number;
   readonly endedAt: number;
   readonly error: RaftError | undefined;
+  /** When its command last ran on any member, which can be long after the caller has given up. */
+  readonly ranAt?: number;
 }
 
 const concurrently = (count: number, run: () => Promise<unknown>): Promise<unknown> =>
@@ -21,28 +25,32 @@ export class Caller {
   readonly #name: string;
   readonly #endpoint: Endpoint;
   readonly #rng: Rng;
+  /** Separate, so that the regular jobs are the same with and without disturbances. */
+  readonly #costRng: Rng;
   #startedAt = 0;
   #jobs = 0;
+  #extraJobs = 0;
 
-  constructor(name: string, plan: CallerPlan, endpoint: Endpoint, rng: Rng) {
+  constructor(name: string, plan: CallerPlan, endpoint: Endpoint, rng: Rng, costRng: Rng) {
     this.plan = plan;
     this.#name = name;
     this.#endpoint = endpoint;
     this.#rng = rng;
+    this.#costRng = costRng;
   }
 
   run(from: number, until: number): Promise<unknown> {
     const { arrivals } = this.plan;
     const { loop } = this.#endpoint;
     this.#startedAt = from;
-    if (arrivals.kind === 'rate') return this.every(1000 / arrivals.perSecond, from, until, () => this.job());
+    if (arrivals.kind === 'rate') return this.every(1000 / arrivals.perSecond, from, until, () => this.#job());
     if (arrivals.kind === 'bursts')
-      return this.every(arrivals.everyMs, from, until, () => concurrently(arrivals.size, () => this.job()));
+      return this.every(arrivals.everyMs, from, until, () => concurrently(arrivals.size, () => this.#job()));
     let { jobs } = arrivals;
     return concurrently(arrivals.workers, async () => {
       await loop.sleep(this.#rng.between(0, 100));
       while (jobs === undefined ? loop.now() < until : jobs-- > 0)
-        if (!(await this.job())) await loop.sleep(arrivals.pauseAfterFailureMs ?? 0);
+        if (!(await this.#job())) await loop.sleep(arrivals.pauseAfterFailureMs ?? 0);
     });
   }
 
@@ -56,11 +64,14 @@ export class Caller {
     return Promise.all(all);
   }
 
+  extraJob(commandMs: number): Promise<boolean> {
+    return this.#job(--this.#extraJobs, commandMs);
+  }
+
   /** Returns whether the job has succeeded. */
-  async job(commandMs: number = this.#drawCommandMs()): Promise<boolean> {
+  async #job(job: number = ++this.#jobs, commandMs: number = this.#drawCommandMs()): Promise<boolean> {
     const { loop, target } = this.#endpoint;
     const { attempts = 1, retryAfterMs = 0, hasJitter } = this.plan;
-    const job = ++this.#jobs;
     for (let attempt = 1; ; attempt++) {
       const id = `${this.#name}/${job}/${attempt}`;
       const startedAt = loop.now() - this.#startedAt;
@@ -68,7 +79,7 @@ export class Caller {
         () => undefined,
         (reason: RaftError) => reason,
       );
-      this.attempts.push({ id, startedAt, endedAt: loop.now() - this.#startedAt, error });
+      this.attempts.push({ id, job, startedAt, endedAt: loop.now() - this.#startedAt, error });
       if (error === undefined || attempt === attempts) return error === undefined;
       await loop.sleep(retryAfterMs * (hasJitter ? this.#rng.between(0.5, 1.5) : 1));
     }
@@ -76,8 +87,8 @@ export class Caller {
 
   #drawCommandMs(): number {
     const { commandMs, costs } = this.plan;
-    if (costs === 'uniform') return this.#rng.between(0, 2 * commandMs);
-    if (costs === 'rarelyTenfold') return (commandMs / 1.45) * (this.#rng.chance(0.05) ? 10 : 1);
+    if (costs === 'uniform') return this.#costRng.between(0, 2 * commandMs);
+    if (costs === 'rarelyTenfold') return (commandMs / 1.45) * (this.#costRng.chance(0.05) ? 10 : 1);
     return commandMs;
   }
 

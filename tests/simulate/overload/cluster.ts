@@ -12,14 +12,15 @@ import type { CallerPlan, Workload } from './workload.js';
 const IDS = ['1', '2', '3'];
 
 /** Each call leaves a row, which shows whether it was applied. */
-const application = (loop: EventLoop, replicate: Workload['replicate']) =>
+const application = (loop: EventLoop, { workload, ranAt }: Cluster) =>
   defineTables({
     version: 1,
-    replicate,
+    replicate: workload.replicate,
     tables: { calls: table<{ ms: number }>() },
     commands: {
       work(db, id: string, ms: number): void {
         loop.block(ms);
+        ranAt.set(id, loop.now());
         db.calls.set(id, { ms });
       },
     },
@@ -71,7 +72,7 @@ export class ClusterMember {
       isNew: true,
       transport,
       storage,
-      stateMachine: application(loop, workload.replicate),
+      stateMachine: application(loop, cluster),
       clock: loop,
       random: rng.fork().random,
       logger() {},
@@ -128,6 +129,8 @@ export class Cluster {
   /** The clock of everything outside the processes. Nothing blocks it. */
   readonly clock: EventLoop;
   readonly members: readonly ClusterMember[];
+  /** When each call's command last ran on any member. */
+  readonly ranAt: Map<string, number> = new Map();
 
   constructor(agenda: EventQueue, rng: Rng, workload: Workload) {
     this.agenda = agenda;
@@ -162,7 +165,7 @@ export class Cluster {
       ...(via === 'app'
         ? { peers: { [host.node.id]: localAddress }, connector: localConnector(host.service, loop), refreshMs: 0 }
         : { peers: this.byRole.map(({ node }) => node.id), connector: remote }),
-      stateMachine: application(loop, this.workload.replicate),
+      stateMachine: application(loop, this),
       clock: loop,
       random: this.rng.fork().random,
       logger() {},

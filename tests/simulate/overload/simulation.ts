@@ -16,7 +16,7 @@ const EVENTS_PER_ITERATION = 16;
  */
 export async function runWorkload(workload: Workload, noise: number = 0): Promise<Attempt[][]> {
   const agenda = new EventQueue();
-  const running = play(new Cluster(agenda, new Rng(noise + 1), workload));
+  const running = play(new Cluster(agenda, new Rng(noise + 1), workload), new Rng(noise + 1000));
   let hasEnded = false;
   void Promise.allSettled([running]).then(() => (hasEnded = true));
   for (;;) {
@@ -28,33 +28,40 @@ export async function runWorkload(workload: Workload, noise: number = 0): Promis
   }
 }
 
-async function play(cluster: Cluster): Promise<Attempt[][]> {
+async function play(cluster: Cluster, costRng: Rng): Promise<Attempt[][]> {
   const { clock, rng, workload } = cluster;
   await cluster.start();
   const callers: Caller[] = [];
   for (const [number, plan] of workload.callers.entries()) {
     const endpoint = await cluster.open(plan);
     await endpoint.target.propose(['work', `first ${number}`, 0], {});
-    callers.push(new Caller(String(number), plan, endpoint, rng.fork()));
+    callers.push(new Caller(String(number), plan, endpoint, rng.fork(), costRng.fork()));
   }
+  const from = clock.now();
   await Promise.all([
-    ...callers.map((caller) => caller.run(clock.now(), clock.now() + workload.durationMs)),
+    ...callers.map((caller) => caller.run(from, from + workload.durationMs)),
     ...(workload.disturbances ?? []).map((plan) => clock.sleep(plan.atMs).then(() => disturb(plan, cluster, callers))),
   ]);
   const attempts = callers.map((caller) => caller.attempts);
   await expectNotApplied(cluster, attempts.flat());
-  return attempts;
+  const withRun = (attempt: Attempt): Attempt => {
+    const ranAt = cluster.ranAt.get(attempt.id);
+    return ranAt === undefined ? attempt : { ...attempt, ranAt: ranAt - from };
+  };
+  return attempts.map((each) => each.map(withRun));
 }
 
 async function disturb(plan: Disturbance, { byRole, clock }: Cluster, callers: readonly Caller[]): Promise<unknown> {
   const until = clock.now() + plan.forMs;
   switch (plan.kind) {
     case 'slowCommand':
-      return callers[plan.caller]!.every(1, clock.now(), clock.now() + 1, () => callers[plan.caller]!.job(plan.forMs));
+      return callers[plan.caller]!.every(1, clock.now(), clock.now() + 1, () =>
+        callers[plan.caller]!.extraJob(plan.forMs),
+      );
     case 'spike': {
       const caller = callers[plan.caller]!;
       const commandMs = Math.max(caller.plan.commandMs, 20);
-      return caller.every(commandMs / plan.load, clock.now(), until, () => caller.job(commandMs));
+      return caller.every(commandMs / plan.load, clock.now(), until, () => caller.extraJob(commandMs));
     }
     case 'pause':
       return byRole[plan.member]!.loop.block(plan.forMs);

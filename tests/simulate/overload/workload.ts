@@ -101,9 +101,10 @@ function drawCaller(rng: Rng, load: number): CallerPlan {
     commandMs,
     costs: rng.pick(['equal', 'equal', 'uniform', 'rarelyTenfold'] as const),
     deadlineMs,
-    deadline: rng.pick(['timeoutMs', 'timeoutMs', 'cancelable', 'signal', 'mixed'] as const),
-    attempts: rng.pick([1, 1, 1, 3]),
-    retryAfterMs: rng.pick([0, 100, 1000]),
+    deadline: rng.pick(['timeoutMs', 'timeoutMs', 'cancelable', 'signal', 'abort', 'mixed'] as const),
+    attempts: rng.pick([1, 1, 3, 5]),
+    retryAfterMs: rng.pick([0, 100, 300, 1000]),
+    hasJitter: rng.chance(2 / 3),
   };
 }
 
