@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { compare } from './overload/compare.js';
+import { recoveryOf } from './overload/recovery.js';
 import { runWorkload } from './overload/simulation.js';
 import type { CallerPlan, Workload } from './overload/workload.js';
 
@@ -129,6 +130,60 @@ describe('a caller that gets no result at all recovers', () => {
     const results = attempts!.filter(({ endedAt, error }) => endedAt >= 30_000 && endedAt < 40_000 && !error);
     expect(results.length).toBeGreaterThanOrEqual(55);
   });
+});
+
+const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
+  'cheap calls with a signal, whose rate was measured behind a spike': {
+    replicate: 'commands',
+    callers: [
+      { via: 'client', arrivals: rate(5.6), commandMs: 120, deadlineMs: 10_000 },
+      { via: 'client', roundTripMs: 80, arrivals: rate(20), commandMs: 0.1, deadlineMs: 1000, deadline: 'abort' },
+    ],
+    disturbances: [{ kind: 'spike', atMs: 2000, forMs: 6700, caller: 0, load: 0.77 }],
+  },
+  "commands that take 40% of their signal's time": {
+    replicate: 'commands',
+    peerRoundTripMs: 60,
+    callers: [
+      {
+        via: 'app',
+        arrivals: rate(2.8),
+        commandMs: 200,
+        costs: 'uniform',
+        deadlineMs: 500,
+        deadline: 'signal',
+        attempts: 5,
+        retryAfterMs: 1000,
+        hasJitter: true,
+      },
+    ],
+    disturbances: [{ kind: 'slowCommand', atMs: 3918, forMs: 5100, caller: 0 }],
+  },
+  "a client whose round trip takes 40% of its signal's time": {
+    replicate: 'rows',
+    writeMs: 0.5,
+    callers: [
+      {
+        via: 'client',
+        roundTripMs: 200,
+        arrivals: { kind: 'bursts', size: 6, everyMs: 723 },
+        commandMs: 40,
+        deadlineMs: 500,
+        deadline: 'abort',
+        attempts: 5,
+        retryAfterMs: 300,
+        hasJitter: true,
+      },
+    ],
+    disturbances: [
+      { kind: 'spike', atMs: 5474, forMs: 1200, caller: 0, load: 1.7 },
+      { kind: 'diskStall', atMs: 8367, forMs: 1600 },
+    ],
+  },
+};
+
+test.each(Object.entries(disturbed))('the full rate returns within 30 s for %s', async (_, workload) => {
+  expect(await recoveryOf({ ...workload, durationMs: 0 })).toBe('recovered');
 });
 
 test('a load slightly above the capacity causes no further timeouts once it is recognized', async () => {
