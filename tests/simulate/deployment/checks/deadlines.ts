@@ -1,5 +1,6 @@
 import { RaftError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
+import type { StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
 import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
 import type { Instance } from '../instance.js';
@@ -54,8 +55,8 @@ export class Deadlines {
       increment: () => kv.increment(key, 0, { ttlMs }),
       expire: () => kv.set(key, '0').then(() => kv.expire(key, ttlMs)),
       async lease() {
-        const { id } = (await node!.propose(kvV1.Command.encode({ grantLease: { ttlMs } }).finish())) as { id: number };
-        await kv.set(key, '0', { lease: id });
+        const result = (await node!.propose(kvV1.Command.encode({ grantLease: { ttlMs } }).finish())) as StoreResult;
+        await kv.set(key, '0', { lease: (result as StoreResult & { type: 'grantLease' }).id });
       },
     };
     const kind = this.#rng.pick(['set', 'transaction', 'increment', 'expire', 'lease', 'lease'] as const);
