@@ -125,6 +125,8 @@ it('serves an Unlock on a connection that is full of renewal streams', async () 
   };
   for (let streams = 0; streams < 15; streams++) expect(await renew()).toBe('renewed');
   expect(await renew()).toMatchObject({ code: 8 });
+  // Node.js still counts the refused stream if its reset arrives in the same read as the next request.
+  await new Promise((resolve) => setImmediate(() => client.session.ping(resolve)));
   const unlock = frame(UnlockRequest, { key: Buffer.from(holder.key, 'base64') });
   expect(await client.call('', unlock, { ':path': '/v3lockpb.Lock/Unlock' })).toMatchObject({ code: 0 });
 });
