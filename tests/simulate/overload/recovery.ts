@@ -1,7 +1,7 @@
 import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import type { Attempt } from './caller.js';
 import { runWorkload } from './simulation.js';
-import { drawWorkload } from './workload.js';
+import { drawStalledWorkload, drawWorkload } from './workload.js';
 import type { CallerPlan, Workload } from './workload.js';
 
 const MAX_LOAD = 0.7;
@@ -43,8 +43,9 @@ const spreadsRetries = ({ attempts = 1, retryAfterMs = 0, hasJitter }: CallerPla
 /** Draws applications until one has a disturbance, is below 70% of the capacity, and has jitter in all its retries. */
 export async function drawRecoverable(seed: number): Promise<Workload> {
   const rng = new Rng(seed);
+  const draw = rng.chance(1 / 3) ? drawStalledWorkload : drawWorkload;
   for (;;) {
-    const workload = drawWorkload(rng.seed());
+    const workload = draw(rng.seed());
     if (workload.disturbances?.length && workload.callers.every(spreadsRetries) && (await isBelowCapacity(workload)))
       return workload;
   }

@@ -89,6 +89,27 @@ export function drawWorkload(seed: number): Workload {
   };
 }
 
+/** A steady caller that gives up early and retries, and one stall. `drawWorkload` rarely combines all of these. */
+export function drawStalledWorkload(seed: number): Workload {
+  const rng = new Rng(seed);
+  const load = rng.between(0.4, 0.7);
+  const deadlineMs = rng.pick([1000, 1000, 2000, 3000]);
+  const commandMs = rounded(rng.spread(40, deadlineMs / 10));
+  const caller: CallerPlan = {
+    ...drawCaller(rng, load),
+    arrivals: { kind: 'rate', perSecond: rounded((1000 * load) / commandMs) },
+    commandMs,
+    costs: rng.pick(['equal', 'uniform'] as const),
+    deadlineMs,
+    deadline: rng.pick(['timeoutMs', 'signal', 'abort'] as const),
+    attempts: rng.pick([3, 5]),
+    retryAfterMs: rng.pick([100, 300, 1000]),
+    hasJitter: true,
+  };
+  const stall = { kind: rng.pick(['diskStall', 'failover'] as const), atMs: 2000, forMs: rng.whole(2000, 8000) };
+  return { ...drawWorkload(rng.seed()), callers: [caller], disturbances: [stall] };
+}
+
 /** `load` is the share of the cluster's capacity that the caller asks for. */
 function drawCaller(rng: Rng, load: number): CallerPlan {
   const via = rng.pick(['node', 'session', 'app', 'app', 'client', 'client'] as const);
