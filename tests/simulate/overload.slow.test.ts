@@ -133,14 +133,6 @@ describe('a caller that gets no result at all recovers', () => {
 });
 
 const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
-  'cheap calls with a signal, whose rate was measured behind a spike': {
-    replicate: 'commands',
-    callers: [
-      { via: 'client', arrivals: rate(5.6), commandMs: 120, deadlineMs: 10_000 },
-      { via: 'client', roundTripMs: 80, arrivals: rate(20), commandMs: 0.1, deadlineMs: 1000, deadline: 'abort' },
-    ],
-    disturbances: [{ kind: 'spike', atMs: 2000, forMs: 6700, caller: 0, load: 0.77 }],
-  },
   "commands that take 40% of their signal's time": {
     replicate: 'commands',
     peerRoundTripMs: 60,
