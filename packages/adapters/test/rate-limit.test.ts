@@ -26,7 +26,6 @@ test('two servers share a limit', async () => {
 test.each([
   [undefined, 3, 'rate/1000/3/'],
   [undefined, '3', 'rate/1000/3/'],
-  [undefined, () => 3, 'rate/1000/dynamic/'],
   ['login/', 3, 'login/'],
 ])('with the prefix %s and the limit %o, counts under %s', async (prefix, limit, expected) => {
   const limits = rateLimitStore(kv, { prefix });
@@ -34,6 +33,19 @@ test.each([
   using increment = vi.spyOn(kv, 'increment');
   await limits.increment('a');
   expect([limits.prefix, increment.mock.calls[0]?.[0]]).toEqual([expected, `${expected}a`]);
+});
+
+test('limiters whose limits are functions share counters only if the functions are the same', () => {
+  const prefixes = [() => 3, () => 3, () => 100].map((limit) => {
+    const store = rateLimitStore(kv);
+    store.init({ windowMs: 1000, limit });
+    return store.prefix;
+  });
+  expect(prefixes.map((prefix) => prefix === prefixes[0])).toEqual([true, true, false]);
+});
+
+test.each(['get', 'resetKey'] as const)('%s rejects before init, instead of missing the counter', async (method) => {
+  await expect(rateLimitStore(kv)[method]('a')).rejects.toThrow('call init');
 });
 
 test('resetAll leaves the counters of other limiters', async () => {

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { wrongType } from '@raft/core/internal';
 
-/** Bytes, or a string that is taken as UTF-8. The string must not contain a lone surrogate. */
+/** Bytes, or a string that is taken as UTF-8. A key or name must not contain a lone surrogate. */
 export type Bytes = Uint8Array | string;
 
 const encoder = new TextEncoder();
@@ -14,7 +14,12 @@ export function checkBytes(name: string, value: unknown): Bytes {
   return value instanceof Uint8Array ? value : convertBytes(name, value);
 }
 
-/** UTF-8 encoders replace each lone surrogate with U+FFFD, which would change a value, and merge different keys. */
+/** Like {@link checkBytes}, but accepts a lone surrogate, as in text that was cut in the middle of an emoji. */
+export function checkValue(value: unknown): Bytes {
+  return typeof value === 'string' || value instanceof Uint8Array ? value : convertBytes('value', value);
+}
+
+/** UTF-8 encoders replace each lone surrogate with U+FFFD, which would merge different keys. */
 export function checkWellFormed(name: string, text: string): string {
   if (text.isWellFormed()) return text;
   throw new InvalidArgumentError(

@@ -30,13 +30,12 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       await expect(a.kv.set('large', new Uint8Array(2 ** 20 + 1))).rejects.toMatchObject(invalid);
     });
 
-    it('a string with a lone surrogate is rejected instead of changed, except in a JSON value', async () => {
+    it('a key or name with a lone surrogate is rejected, but a value is not', async () => {
       const [bad, replaced] = ['half/\ud83d', 'half/\ufffd'];
       await a.kv.set(replaced, '😀');
       const json = a.kv.json('');
       const calls = [
         a.kv.set(bad, 'v'),
-        a.kv.set(replaced, bad),
         a.kv.get(bad),
         a.kv.deletePrefix(bad),
         a.kv.transaction({ success: [{ delete: bad }] }),
@@ -53,6 +52,8 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       expect(() => mirror.get(bad)).toThrow('lone surrogate');
       mirror.close();
       expect(await read(c, replaced)).toBe('😀');
+      await a.kv.set(replaced, bad);
+      expect(await read(c, replaced)).toBe(replaced);
       await json.set('half/😀', bad);
       expect(await b.kv.json('half/').get('😀')).toMatchObject({ value: bad });
     });

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkList, checkObject, wrongType } from '@raft/core/internal';
-import { type Bytes, checkBytes, toBytes } from '../bytes.js';
+import { type Bytes, checkBytes, checkValue, toBytes } from '../bytes.js';
 import { checkKeyBytes, checkValueBytes, type KvLimits, maxListItems } from '../limits.js';
 import type { KvSelection } from '../types.js';
 import { changesRead } from '../unsafe-options.js';
@@ -29,7 +29,7 @@ export class Arguments {
 
   /** Like {@link value}, but may return a string; see {@link asciiOrBytes}. */
   wireValue(value: Bytes): Bytes {
-    const checked = asciiOrBytes(checkBytes('value', value));
+    const checked = asciiOrBytes(checkValue(value));
     checkValueBytes(checked.length, this.#limits);
     return checked;
   }
@@ -57,7 +57,7 @@ export class Arguments {
   }
 
   value(value: Bytes): Uint8Array {
-    const bytes = toBytes(checkBytes('value', value));
+    const bytes = toBytes(checkValue(value));
     checkValueBytes(bytes.length, this.#limits);
     return bytes;
   }
