@@ -174,6 +174,21 @@ it('keeps calling asynchronous and synchronous listeners of a query under consta
   expect(Math.min(...calls)).toBeGreaterThanOrEqual(10);
 });
 
+it('a synchronous listener does not wait for the refresh of an asynchronous one', async () => {
+  const { clock, network, leader, done, connected, sleep } = await setUp();
+  const client = connected(['1']);
+  const lengths: number[] = [];
+  client.subscribe(['pending', 5], (pending) => void lengths.push(pending.length));
+  client.subscribe(['pending', 5], () => sleep(1));
+  await clock.advance(100);
+  network.block(({ type }) => type === 'readIndex');
+  for (const id of ['a', 'b', 'c']) {
+    await done(leader.propose(['add', id]));
+    await clock.advance(150);
+  }
+  expect(lengths).toEqual([0, 1, 2, 3]);
+});
+
 it.each([
   ['is synchronous', () => {}, 1],
   ['is async but awaits nothing', async () => {}, 1],
