@@ -41,7 +41,7 @@ describe('with a saturated thread pool', () => {
 
   test('it works in a minified CommonJS bundle', async () => {
     const file = join(root, 'bundle.cjs');
-    await build({ input: script, platform: 'node', output: { file, format: 'cjs', minify: true } });
+    await build({ input: script, tsconfig: false, platform: 'node', output: { file, format: 'cjs', minify: true } });
     expect(run(process.execPath, [file])).toBe(printed(true));
   });
 

@@ -16,7 +16,13 @@ test.each(Object.entries({ '@raft/core': core, '@raft/kv': kv }))(
     expect(names).not.toEqual([]);
     const [input, file] = [import.meta.filename, join(temporaryDirectory(), 'route.cjs')];
     const load = (id: string) => (id === input ? `export { ${names.join()} } from '${from}';` : undefined);
-    await build({ input, plugins: [{ name: 'route', load }], output: { file, format: 'cjs', minify: true } });
+    // With the repository's tsconfig.json, the import would resolve to the sources instead of the build.
+    await build({
+      input,
+      tsconfig: false,
+      plugins: [{ name: 'route', load }],
+      output: { file, format: 'cjs', minify: true },
+    });
     const minified: ErrorClasses = createRequire(input)(file);
 
     const classify = (thrower: ErrorClasses, catcher: ErrorClasses) =>

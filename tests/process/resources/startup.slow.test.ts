@@ -67,6 +67,7 @@ it.each([
 ])('an application that imports only %s from %s bundles less than 10 kB', async (name, from) => {
   const { output } = await build({
     input: import.meta.filename,
+    tsconfig: false,
     plugins: [
       {
         name: 'application',
