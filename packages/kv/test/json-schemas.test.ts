@@ -1,9 +1,10 @@
-import { inspect } from 'node:util';
+import { hash } from 'node:crypto';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { type } from 'arktype';
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { z } from 'zod';
-import { InvalidValueError, type JsonStore, type StandardSchema } from '../src/index.js';
+import type { JsonStore, StandardSchema } from '../src/index.js';
 import { clientOfSharedNode } from './support/shared-node.js';
 
 const kv = await clientOfSharedNode();
@@ -78,11 +79,13 @@ describe.each<{ name: string } & Record<'user' | 'job' | 'price' | 'converted' |
     expect(await stored()).toEqual({ id: expect.any(String), tries: 0 });
   });
 
-  it('reads, but does not write, with a transform that changes its own output', async () => {
-    const { store, stored } = await open(price, { price: 3, sold: 0 });
-    await expect(store.set('k', { price: 4, sold: 0 })).rejects.toThrow('would not read back unchanged');
-    await expect(store.update('k', (old) => ({ ...old, sold: 1 }))).rejects.toThrow(InvalidValueError);
-    expect([await stored(), (await store.get('k'))?.value.price]).toEqual([{ price: 3, sold: 0 }, 300]);
+  it('applies a transform that changes its own output only once', async () => {
+    const { store, stored } = await open(price);
+    await store.set('k', { price: 3, sold: 0 });
+    const { value } = await store.update('k', (old) => ({ ...old, sold: 1 }));
+    expect([await stored(), value.price]).toEqual([{ price: 3, sold: 1 }, 300]);
+    await store.update('k', (old) => ({ ...old, price: 4 }));
+    expect([await stored(), (await store.get('k'))?.value.price]).toEqual([{ price: 4, sold: 1 }, 400]);
   });
 
   it('stores the input of a conversion to another type', async () => {
@@ -137,6 +140,14 @@ class Opaque {
 }
 
 const point = z.object({ x: z.number() });
+const uuid = '1ffa3488-4a11-4127-abc5-5351505be846';
+const euros = z.number().transform(cents);
+const day = z.iso.date().transform((text) => new Date(text));
+const short = z.object({ name: z.string().min(3).trim(), n: z.number().optional() });
+const prefs = z.object({ theme: z.string().default('dark') }).default({} as Untyped);
+/** Like a clock that advances between any two reads. */
+let ticks = 0;
+const aged = point.transform(({ x }) => ({ x, age: ++ticks }));
 
 describe('a write', () => {
   it.each<[string, AnySchema, unknown, unknown]>([
@@ -158,21 +169,103 @@ describe('a write', () => {
       'a,b',
       'a,b',
     ],
+    ['a default that skips inner defaults', z.object({ prefs }), { other: 1 }, {}],
+    ['a default that skips a transform', z.object({ country: z.string().toLowerCase().default('US') }), {}, {}],
+    ['a constant Date default', z.object({ at: z.date().default(new Date(5)) }), {}, {}],
+    [
+      'a default that becomes a Date',
+      v.object({ at: v.pipe(v.optional(v.pipe(v.string(), v.isoDate()), '2020-01-01'), v.toDate()) }),
+      {},
+      {},
+    ],
+    [
+      'a default timestamp',
+      z.object({
+        at: z
+          .number()
+          .transform((ms) => new Date(ms))
+          .default(() => new Date(5)),
+      }),
+      {},
+      { at: 5 },
+    ],
+    ['a check before a transform', short, { name: 'Al ', other: 1 }, { name: 'Al ' }],
+    [
+      'a field that becomes undefined',
+      z.object({ s: z.string().transform((s) => s || undefined) }),
+      { s: '' },
+      { s: '' },
+    ],
+    ['a transform with a fallback', z.object({ n: euros.catch(0) }), { n: 3 }, { n: 3 }],
+    [
+      'an escape',
+      z.string().transform((text) => text.replaceAll('&', '&amp;')),
+      'salt & pepper & oil',
+      'salt & pepper & oil',
+    ],
+    [
+      'a Map of entries',
+      z.array(z.tuple([z.string(), point])).transform((all) => new Map(all)),
+      [['a', { x: 1, other: 1 }]],
+      [['a', { x: 1 }]],
+    ],
+    [
+      'converted fields in a sorted array',
+      z.array(z.object({ name: z.string(), day })).transform((all) => all.toSorted((a, b) => +a.day - +b.day)),
+      [
+        { name: 'b', day: '2021-01-01', other: 1 },
+        { name: 'a', day: '2020-01-01' },
+      ],
+      [
+        { name: 'a', day: '2020-01-01' },
+        { name: 'b', day: '2021-01-01' },
+      ],
+    ],
+    ['a reformatted id', z.uuid().transform((id) => id.replaceAll('-', '')), uuid, uuid],
     ['a loose object', z.looseObject({}), { other: 1 }, { other: 1 }],
     ['an asynchronous schema', point.refine(async () => true), { x: 1, other: 1 }, { x: 1 }],
   ])('supports %s', async (_, schema, input, expected) => {
     const { store, stored } = await open(schema);
     await store.set('k', input);
     expect(await stored()).toEqual(expected);
-    expect(await store.get('k')).toMatchObject(await schema['~standard'].validate(input));
+    const { value }: Untyped = await schema['~standard'].validate(input);
+    expect((await store.get('k'))?.value).toEqual(value);
+  });
+
+  it('stores a generated default next to the input of other fields, also in a union', async () => {
+    const { store, stored } = await open(
+      z.union([z.object({ id: z.string().default(newId), day, price: euros }), point]),
+    );
+    await store.set('k', { day: '2020-01-01', price: 3, password: 'secret' });
+    expect(await stored()).toEqual({ id: (await store.get('k'))!.value.id, day: '2020-01-01', price: 3 });
+  });
+
+  it('supports methods, and properties that differ at each read', async () => {
+    const { store, stored } = await open(aged.transform((value) => ({ ...value, half: () => value.x / 2 })));
+    await store.set('k', { x: 2, password: 'secret' });
+    expect([await stored(), (await store.get('k'))?.value.half()]).toEqual([{ x: 2, age: expect.any(Number) }, 1]);
+  });
+
+  it.each([20, 100])('is rejected for a hash of up to %i characters, which would be stored', async (max) => {
+    const { store, stored } = await open(
+      z.object({
+        password: z
+          .string()
+          .max(max)
+          .transform(async (text) => hash('sha256', text)),
+      }),
+    );
+    await expect(store.set('k', { password: 'secret' })).rejects.toThrow('hashes "password"');
+    expect(await stored()).toBeUndefined();
   });
 
   it.each<[string, AnySchema, unknown]>([
-    ['a hash', z.string().transform(async (text) => btoa(text)), 'secret'],
+    ['a rename of an optional property', point.partial().transform(({ x }) => ({ y: x ?? 0 })), { x: 1 }],
+    ['a generated default that would be transformed', z.object({ n: euros.default(() => ++ticks) }), {}],
     ['a rename', point.transform(({ x }) => ({ y: x })), { x: 1, password: 'secret' }],
     ['a conversion of an object to a string', point.transform(({ x }) => `${x}`), { x: 1, password: 'secret' }],
     ['private fields', point.partial().transform((value) => new Opaque(value)), { x: 1 }],
-    ['a generated Date that the schema cannot read', z.object({ at: z.date().default(() => new Date(0)) }), {}],
+    ['a generated Date that the schema cannot read', z.object({ at: z.date().default(() => new Date(5)) }), {}],
   ])('is rejected for %s', async (_, schema, input) => {
     const { store, stored } = await open(schema);
     await expect(store.set('k', input)).rejects.toThrow('would not read back unchanged');
@@ -196,11 +289,106 @@ describe('an update', () => {
 
   it.each<[string, AnySchema, unknown, (old: Untyped) => unknown, unknown]>([
     [
-      'follows a spread with another identifier',
-      z.array(item),
-      [a, b],
+      'follows a spread that shares a child object',
+      z.array(item.extend({ tags: z.array(z.string()) })),
+      [
+        { ...a, tags: [] },
+        { ...b, tags: [] },
+      ],
       (old) => [{ ...old[1], sku: 'c' }],
-      [{ ...b, sku: 'c' }],
+      [{ ...b, sku: 'c', tags: [] }],
+    ],
+    [
+      'follows copies whose first property takes the value of the next one',
+      z.array(z.object({ n: z.number(), sku: z.string() })),
+      [a, { ...b, n: 2 }],
+      (old) => old.map(({ n, sku }: Untyped) => ({ n: n + 1, sku })),
+      [
+        { ...a, n: 2 },
+        { ...b, n: 3 },
+      ],
+    ],
+    [
+      'gives nothing in a tie',
+      z.array(z.object({ x: z.number(), y: z.number() })),
+      [
+        { x: 1, y: 1, note: 'A' },
+        { x: 2, y: 2, note: 'B' },
+      ],
+      () => [{ x: 1, y: 2 }],
+      [{ x: 1, y: 2 }],
+    ],
+    [
+      'gives nothing to a root with another id',
+      z.object({ id: z.number() }),
+      { id: 1, admin: true },
+      () => ({ id: 2 }),
+      { id: 2 },
+    ],
+    [
+      'gives nothing to another variant',
+      z.union([z.object({ type: z.literal('card'), number: z.string() }), z.object({ type: z.literal('cash') })]),
+      { type: 'card', number: '1', cvv: '9' },
+      () => ({ type: 'cash' }),
+      { type: 'cash' },
+    ],
+    [
+      'gives nothing to a nested object whose strings all differ',
+      z.object({ owner: z.object({ email: z.string() }) }),
+      { owner: { email: 'a', verified: true } },
+      () => ({ owner: { email: 'b' } }),
+      { owner: { email: 'b' } },
+    ],
+    [
+      'follows a root whose only field changes',
+      z.object({ sku: z.string() }),
+      a,
+      (old) => ({ ...old, sku: 'c' }),
+      { ...a, sku: 'c' },
+    ],
+    [
+      'follows a nested object whose only number changes',
+      z.object({ at: point }),
+      { at: { x: 1, y: 1 } },
+      (old) => ({ at: { ...old.at, x: 2 } }),
+      { at: { x: 2, y: 1 } },
+    ],
+    ['replaces a value that has no round trip', short, { name: 'Al ' }, () => ({ name: 'Alice' }), { name: 'Alice' }],
+    [
+      'keeps a value that has no round trip',
+      short,
+      { name: 'Al ' },
+      (old) => ({ ...old, n: 1 }),
+      { name: 'Al ', n: 1 },
+    ],
+    [
+      'keeps a field that an instance lacks',
+      point.transform((value) => new Point(value)),
+      { x: 1, y: 1 },
+      () => ({ x: 2 }),
+      { x: 2, y: 1 },
+    ],
+    [
+      'leaves out a default that would read back changed',
+      point.extend({ prefs }),
+      { x: 1 },
+      (old) => ({ ...old, x: 2 }),
+      { x: 2 },
+    ],
+    ['transforms moved primitives once', z.array(euros), [3, 4], (old) => [5, ...old.toReversed()], [5, 4, 3]],
+    [
+      'does not apply a transform again that would settle on a wrong value',
+      z.number().transform((n) => Math.min(cents(n), 10_000)),
+      3,
+      (old) => old,
+      3,
+    ],
+    [
+      'follows elements that the schema indexes',
+      z.array(item).transform((all) => Object.fromEntries(all.map((each) => [each.sku, each]))),
+      [a, b],
+      (old) => [{ ...old.b, n: 2 }],
+      [{ ...b, n: 2 }],
     ],
     [
       'follows an element to another array',
@@ -267,11 +455,28 @@ describe('an update', () => {
     expect([await stored(), (await store.get('k'))?.value]).toEqual([after, value]);
   });
 
-  it('does not apply a transform again that would settle on a wrong value', async () => {
-    const { store } = await open(
-      z.number().transform((euros) => Math.min(cents(euros), 10_000)),
-      3,
-    );
-    await expect(store.update('k', (old) => old)).rejects.toThrow('would not read back unchanged');
+  it('passes ordinary objects to its callback', async () => {
+    const schema = z.object({ headers: z.record(z.string(), z.string()), items: z.array(point) });
+    const shown = { headers: { a: 'b' }, items: [{ x: 1 }] };
+    const { store, stored } = await open(schema, { ...shown, items: [{ x: 1, y: 1 }], added: 1 });
+    await store.update('k', (old) => {
+      expect([isDeepStrictEqual(old, shown), new Headers(old.headers).get('a')]).toEqual([true, 'b']);
+      return schema.parse({ ...old });
+    });
+    expect(await stored()).toEqual({ ...shown, items: [{ x: 1, y: 1 }], added: 1 });
+  });
+
+  it('keeps unknown properties next to one that differs at each read', async () => {
+    const { store, stored } = await open(aged, { x: 1, y: 1 });
+    await store.update('k', (old) => ({ ...old, x: 2 }));
+    expect(await stored()).toMatchObject({ x: 2, y: 1 });
+  });
+
+  it('is rejected if an element that it cannot match may have been transformed already', async () => {
+    const { store, stored } = await open(z.array(z.object({ sku: z.string(), price: euros })), [
+      { sku: 'a', price: 3 },
+    ]);
+    await expect(store.update('k', (old) => [{ ...old[0], sku: 'b' }])).rejects.toThrow('transform "0.price" twice');
+    expect(await stored()).toEqual([{ sku: 'a', price: 3 }]);
   });
 });

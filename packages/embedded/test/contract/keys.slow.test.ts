@@ -209,7 +209,7 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
     it('never applies a transform twice', async () => {
       const store = a.kv.json('twice/', { schema: z.number().transform((euros) => euros * 100) });
       await b.kv.set('twice/k', '3');
-      await expect(store.update('k', (old) => old!)).rejects.toThrow(InvalidValueError);
+      await store.update('k', (old) => old!);
       expect((await store.get('k'))?.value).toBe(300);
     });
 

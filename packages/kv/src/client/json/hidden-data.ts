@@ -1,144 +1,165 @@
-import { isObject, isPlain, isSame, own } from './json-values.js';
+import { isObject, isPlain, isSame, mapProperties, own, type Path, type Properties, put } from './json-values.js';
+import { isReplacement, matchElements, matchOutputs } from './matching.js';
+import { contentsLike, outputForm } from './stored-form.js';
 
-/** A part of the stored value, with the form in which the schema showed it. */
+/** A part of the stored value, with the JSON of what the schema showed for it. */
 interface Part {
-  /** The name of the nearest property. */
-  readonly name: string;
+  /** Undefined for a default. */
   readonly stored: unknown;
   readonly shown: unknown;
-  /** By property name or index in `shown`. */
-  readonly children: Map<string | number, Part>;
-  /** The properties that are stored but not shown. */
-  readonly unknown: [string, unknown][];
-  /** The schema showed something else in its place, such as a fallback for an unknown enum value. */
-  isReplaced: boolean;
+  readonly parent: Part | undefined;
+  /** Leaves out primitives that were shown as they are stored. */
+  children?: Map<string | number, Part>;
 }
 
-/** Identifies the objects that the callback receives. Spread syntax copies a symbol property, and JSON ignores it. */
-const origin = Symbol('kv.json origin');
-let lastMark = 0;
+/** A part of the callback's result, as JSON, with the stored part that it continues. */
+export interface Link {
+  readonly written: unknown;
+  readonly part: Part | undefined;
+  readonly children: ReadonlyMap<string | number, Link> | undefined;
+}
 
 /**
- * The stored data that a schema hides from the callback of an update, such as the properties that a newer release has
- * added. It belongs to its object, so it must follow an object that the callback moves, and not pass to another one.
+ * The stored data that a schema hides from the callback of an update: the properties that a newer release has added, and
+ * the input of transforms. It belongs to its object, so it must follow an object that the callback moves, and not pass
+ * to another one.
  */
 export class HiddenData {
-  /** The names of the properties with hidden data. */
-  readonly names: Set<string> = new Set();
   readonly #root: Part;
-  readonly #marked = new Map<unknown, Part>();
+  /** By the objects that the callback receives. */
+  readonly #parts = new Map<unknown, Part>();
+  /** The primitives that may be the output of a transform. */
+  readonly #outputs = new Set<unknown>();
 
-  /** `shown` is the stored form of `value`. Returns undefined if nothing is hidden, and otherwise marks `value`. */
-  static find(stored: unknown, shown: unknown, value: unknown): HiddenData | undefined {
-    if (isSame(stored, shown)) return undefined;
-    const hidden = new HiddenData(stored, shown);
-    if (hidden.names.size === 0) return undefined;
-    hidden.#markChildren(hidden.#root, value);
-    return hidden;
+  constructor(stored: unknown, value: unknown) {
+    this.#root = this.#compare(undefined, stored, outputForm(stored, value, true), value);
   }
 
-  private constructor(stored: unknown, shown: unknown) {
-    this.#root = this.#compare('', stored, shown);
+  /** Finds the stored part that each part of the callback's `result` continues. `written` is the JSON of `result`. */
+  link(result: unknown, written: unknown): Link {
+    return this.#link(this.#root, result, written);
   }
 
-  /** Returns `written`, the stored form of the callback's `result`, with the hidden data that `names` selects. */
-  restore(result: unknown, written: unknown, names: ReadonlySet<string>): unknown {
-    const merge = (part: Part | undefined, result: unknown, written: unknown): unknown => {
-      if (part?.isReplaced === true && names.has(part.name) && isSame(part.shown, written)) return part.stored;
-      if (Array.isArray(written)) {
-        const results = counterparts(Array.isArray(result) ? result : [], written);
-        const parts = this.#elementParts(part, results, written);
-        return written.map((element, at) => merge(parts[at], results[at], element));
-      }
-      if (!isPlain(written)) return written;
-      const known = Object.entries(written).map(([name, value]) => {
-        const [child, childResult] = [part?.children.get(name), own(result, name)];
-        const isAnother = own(child?.shown, 'id') !== undefined && !isSame(own(child?.shown, 'id'), own(value, 'id'));
-        return [name, merge(this.#partOf(childResult) ?? (isAnother ? undefined : child), childResult, value)];
-      });
-      const unknown = part?.unknown.filter(([name]) => names.has(name) && !Object.hasOwn(written, name)) ?? [];
-      return Object.fromEntries([...known, ...unknown]);
-    };
-    return merge(this.#root, result, written);
+  /** Whether the primitive at `path` has no stored part, but equals an output, and so may have been transformed already. */
+  mayBeOutput(root: Link, path: Path): boolean {
+    const parent = path.slice(0, -1).reduce<Link | undefined>((link, name) => childOf(link, name), root);
+    if (path.length === 0 || parent === undefined || childOf(parent, path.at(-1)!) !== undefined) return false;
+    const isLoose = parent.part === undefined || Array.isArray(parent.written);
+    return isLoose && this.#outputs.has(own(parent.written, path.at(-1)!));
   }
 
-  #compare(name: string, stored: unknown, shown: unknown): Part {
-    const part: Part = { name, stored, shown, children: new Map(), unknown: [], isReplaced: false };
-    if (Array.isArray(stored) && Array.isArray(shown)) {
-      part.isReplaced = stored.length !== shown.length;
-      for (const [at, element] of counterparts(stored, shown).entries())
-        if (element !== undefined) part.children.set(at, this.#compare(name, element, shown[at]));
-    } else if (isPlain(stored) && isPlain(shown)) {
-      for (const [name, value] of Object.entries(stored)) {
-        if (Object.hasOwn(shown, name)) part.children.set(name, this.#compare(name, value, shown[name]));
-        else part.unknown.push([name, value]);
-      }
-    } else part.isReplaced = stored !== shown;
-    if (part.isReplaced) this.names.add(name);
-    for (const [name] of part.unknown) this.names.add(name);
+  #compare(parent: Part | undefined, stored: unknown, shown: unknown, value: unknown): Part {
+    const part: Part = { stored, shown, parent };
+    if (!isObject(shown)) {
+      if (stored !== undefined) this.#outputs.add(shown);
+      return part;
+    }
+    if (isObject(value)) this.#parts.set(value, part);
+    const values = contentsLike(stored, value);
+    const indexes = Array.isArray(stored) ? matchOutputs(stored, Object.values(shown)) : undefined;
+    forEachChild(shown, (output, name, at) => {
+      const index = indexes === undefined ? name : indexes[at];
+      if (index === undefined) return this.#addOutputs(output);
+      const input = own(stored, index);
+      if (input !== output)
+        (part.children ??= new Map()).set(name, this.#compare(part, input, output, own(values, name)));
+    });
     return part;
   }
 
-  #markChildren(part: Part, value: unknown): void {
-    for (const [name, child] of part.children) {
-      const childValue = own(value, name);
-      // A frozen object stays unmarked, like a deep copy.
-      if (isPlain(childValue) && Reflect.set(childValue, origin, ++lastMark)) this.#marked.set(lastMark, child);
-      this.#markChildren(child, childValue);
-    }
+  #addOutputs(shown: unknown): void {
+    if (isObject(shown)) forEachChild(shown, (output) => this.#addOutputs(output));
+    else this.#outputs.add(shown);
   }
 
-  #partOf(result: unknown): Part | undefined {
-    return this.#marked.get(own(result, origin));
-  }
-
-  /**
-   * An index says nothing about which element is meant. An element without a mark continues a remaining old element that
-   * is equal or has the same identifier, and is otherwise new.
-   */
-  #elementParts(array: Part | undefined, results: unknown[], written: unknown[]): (Part | undefined)[] {
-    const parts = results.map((result) => this.#partOf(result));
-    const remaining = new Set(array?.children.values()).difference(new Set(parts));
-    if (remaining.size === 0) return parts;
-    const equal = Map.groupBy([...remaining].toReversed(), ({ shown }) => JSON.stringify(shown));
-    for (const [at, element] of written.entries()) {
-      parts[at] ??= equal.get(JSON.stringify(element))?.pop();
-      remaining.delete(parts[at]!);
-    }
-    const shown = Array.isArray(array!.shown) ? array!.shown : [];
-    return matchIdentifiers(shown, written).map((index, at) => {
-      const part = index === undefined ? undefined : array!.children.get(index);
-      return parts[at] ?? (remaining.has(part!) ? part : undefined);
+  #link(expected: Part | undefined, result: unknown, written: unknown): Link {
+    if (!isObject(written)) return { written, part: expected, children: undefined };
+    const part =
+      this.#parts.get(result) ?? (isPlain(written) && this.#isReplaced(expected, written) ? undefined : expected);
+    const parts = Array.isArray(written) ? this.#elementParts(part, result, written) : undefined;
+    let children: Map<string | number, Link> | undefined;
+    forEachChild(written, (value, name, at) => {
+      const child = parts === undefined ? part?.children?.get(name) : parts[at];
+      if (child !== undefined || isObject(value))
+        (children ??= new Map()).set(name, this.#link(child, own(result, name), value));
     });
+    return { written, part, children };
+  }
+
+  #isReplaced(part: Part | undefined, written: Properties): boolean {
+    // Elements have been matched already. A callback can return a field in either form, such as an id as a string.
+    if (part === undefined || Array.isArray(part.parent?.stored)) return false;
+    if (own(written, 'id') !== undefined && written['id'] === own(part.stored, 'id')) return false;
+    return isReplacement(part.shown, written, part === this.#root);
+  }
+
+  #elementParts(array: Part | undefined, results: unknown, written: unknown[]): (Part | undefined)[] {
+    if (array?.children === undefined || !isObject(array.shown)) return [];
+    const parts = (Array.isArray(array.shown) ? [...array.shown.keys()] : Object.keys(array.shown)).map((name) =>
+      array.children!.get(name),
+    );
+    const positions = new Map(parts.map((part, at) => [part, at]));
+    const indexOf = (part: Part | undefined): number | undefined => part && (positions.get(part) ?? -1);
+    const known = written.map((_, at) => indexOf(this.#parts.get(own(results, at))));
+    const sharers = (at: number): number[] =>
+      Object.values(own(results, at) ?? {}).flatMap((child) => indexOf(this.#parts.get(child)?.parent) ?? []);
+    const shown = Object.values(array.shown);
+    // Without this, equal primitives would tie.
+    if (shown.every((element, at) => !isObject(element) && element === written[at])) return parts;
+    return matchElements(shown, written, known, sharers).map((index) => parts[index ?? -1]);
   }
 }
 
-/** Returns the input of each element of `outputs`. A schema can sort or filter an array. */
-function counterparts(inputs: readonly unknown[], outputs: readonly unknown[]): unknown[] {
-  const indexes = matchIdentifiers(inputs, outputs);
-  const matched = new Set(indexes);
-  const keepsOrder = inputs.length === outputs.length;
-  return indexes.map((index, at) => {
-    if (index !== undefined) return inputs[index];
-    return keepsOrder && !matched.has(at) ? inputs[at] : undefined;
-  });
+/** Returns the callback's result with the stored input in place of each output that the callback left as it was. */
+export function withStoredInputs({ written, part, children }: Link): unknown {
+  if (isUntouchedOutput(part, written)) return part!.stored;
+  if (children === undefined) return written;
+  const child = (value: unknown, name: string | number): unknown =>
+    children.has(name) ? withStoredInputs(children.get(name)!) : value;
+  return Array.isArray(written) ? written.map(child) : mapProperties(written as object, child);
 }
 
 /**
- * Returns the index in `from` of each object in `to`. The identifier is `id`, or else the first property, and counts only
- * if no other element of either array has the same value.
+ * Returns `form`, the JSON to store for the callback's result, with the hidden data of the properties that `keeps`
+ * selects: unknown properties, and values for which the schema showed a fallback.
  */
-function matchIdentifiers(from: readonly unknown[], to: readonly unknown[]): (number | undefined)[] {
-  const names = Object.keys(to.find(isPlain) ?? {});
-  const name = names.includes('id') ? 'id' : names[0];
-  if (name === undefined) return to.map(() => undefined);
-  const index = (elements: readonly unknown[]): Map<unknown, number[]> =>
-    Map.groupBy(elements.keys(), (at) => own(elements[at], name));
-  const [sources, targets] = [index(from), index(to)];
-  return to.map((element) => {
-    const id = own(element, name);
-    const isUnique =
-      id !== undefined && !isObject(id) && sources.get(id)?.length === 1 && targets.get(id)!.length === 1;
-    return isUnique ? sources.get(id)![0] : undefined;
-  });
+export function withHiddenData(
+  link: Link | undefined,
+  form: unknown,
+  keeps: (name: string) => boolean,
+  name: string = '',
+): unknown {
+  if (link === undefined) return form;
+  const { written, part, children } = link;
+  if (part?.stored !== undefined && isUntouchedOutput(part, form) && keeps(name)) return part.stored;
+  if (Array.isArray(form)) {
+    if (children === undefined || !Array.isArray(written)) return form;
+    const indexes = matchOutputs(written, form);
+    return form.map((element, at) => withHiddenData(children.get(indexes[at] ?? -1), element, keeps, name));
+  }
+  if (!isPlain(form)) return form;
+  const merged = mapProperties(form, (value, name) => withHiddenData(children?.get(name), value, keeps, name));
+  if (isPlain(part?.stored) && isPlain(part.shown))
+    for (const name of Object.keys(part.stored))
+      if (!Object.hasOwn(part.shown, name) && !Object.hasOwn(form, name) && keeps(name))
+        put(merged, name, part.stored[name]);
+  return merged;
+}
+
+/** Whether `written` is what the schema showed in place of something else, as opposed to an object that it went into. */
+function isUntouchedOutput(part: Part | undefined, written: unknown): boolean {
+  if (part === undefined || (isPlain(part.stored) && isPlain(part.shown))) return false;
+  const { stored, shown, children } = part;
+  if (Array.isArray(stored) && Array.isArray(shown) && stored.length === shown.length)
+    if (stored.every((element, at) => element === shown[at] || children?.has(at))) return false;
+  return isSame(shown, written);
+}
+
+function childOf(link: Link | undefined, name: string): Link | undefined {
+  return link?.children?.get(Array.isArray(link.written) ? Number(name) : name);
+}
+
+function forEachChild(parent: object, visit: (value: unknown, name: string | number, at: number) => void): void {
+  if (Array.isArray(parent)) parent.forEach((value, at) => visit(value, at, at));
+  else Object.keys(parent).forEach((name, at) => visit((parent as Properties)[name], name, at));
 }
