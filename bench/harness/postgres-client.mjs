@@ -22,7 +22,7 @@ export async function connectPostgres(address) {
   socket.on('error', (error) => pending?.reject(error));
   socket.on('close', () => pending?.reject(new Error('PostgreSQL closed the connection')));
   socket.on('data', (chunk) => {
-    received = Buffer.concat([received, chunk]);
+    received = Buffer.concat([received, /** @type {Buffer} */ (chunk)]);
     while (pending && received.length >= headerBytes && received.length > received.readInt32BE(1)) {
       const end = 1 + received.readInt32BE(1);
       const [type, body] = [String.fromCharCode(received[0]), received.toString('latin1', headerBytes, end)];

@@ -14,7 +14,7 @@ import type { RaftNodeOptions } from './node/options/options.js';
  * union of a state machine and a definition, which has no methods. Using a type parameter here would end its inference early.
  * @inline
  */
-// oxlint-disable-next-line typescript/no-explicit-any, typescript/no-generated-empty-object-type -- A marker for types that are not known yet.
+// oxlint-disable-next-line typescript/no-explicit-any -- A marker for types that are not known yet.
 export type ThisDuringInference = ThisType<StateMachine<any, any, any, any>>;
 
 // `createNode` has one signature, because overloads lose their type arguments in `options.map(createNode)` or a wrapper.

@@ -28,7 +28,6 @@ type WithMachine<Machine> = WithThis<Machine> & {
  * @inline
  */
 interface WithThis<Machine> {
-  // oxlint-disable-next-line typescript/no-generated-empty-object-type -- `ThisType` is a marker.
   readonly stateMachine: ([Machine] extends [() => unknown] ? unknown : ThisType<Machine & AnyStateMachine>) &
     ThisType<AnyStateMachine>;
 }

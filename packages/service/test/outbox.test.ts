@@ -11,7 +11,7 @@ import { watch } from './fakes/outcome.js';
 /** Three nodes in virtual time. Node 3 leads. */
 async function setUp(options: ServiceOptions = {}) {
   const counts = { queries: 0 };
-  const responses = { delay: Promise.resolve() };
+  const responses = { delay: Promise.resolve(), release: () => {} };
   const stateMachine = defineTables({
     version: 1,
     tables: { outbox: table<object>() },
@@ -187,6 +187,29 @@ it('a synchronous listener does not wait for the refresh of an asynchronous one'
     await clock.advance(150);
   }
   expect(lengths).toEqual([0, 1, 2, 3]);
+});
+
+it('refreshes hundreds of queries together, not in rounds', async () => {
+  const { clock, leader, counts, done, connected, sleep, responses } = await setUp();
+  const client = connected(['3']);
+  for (let limit = 1; limit <= 200; limit++) client.subscribe(['pending', limit], () => sleep(1));
+  await clock.advance(100);
+  await done(leader.propose(['add', 'a']));
+  await clock.advance(100);
+  const step = async (): Promise<void> => {
+    const held = responses.release;
+    ({ promise: responses.delay, resolve: responses.release } = Promise.withResolvers<void>());
+    held();
+    await clock.advance(100);
+  };
+  await step();
+  await done(leader.propose(['add', 'b']));
+  await clock.advance(100);
+  counts.queries = 0;
+  await step();
+  responses.release();
+  // The result with a limit of 1 has not changed.
+  expect(counts.queries).toBeGreaterThanOrEqual(199);
 });
 
 it.each([
