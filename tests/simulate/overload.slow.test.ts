@@ -132,7 +132,35 @@ describe('a caller that gets no result at all recovers', () => {
   });
 });
 
+test('users who leave do not cause refusals for the users who wait behind a pool', async () => {
+  const callers = [
+    { via: 'client', commandMs: 1, arrivals: rate(20), deadline: 'leaving' },
+    { via: 'node', commandMs: 50, arrivals: { kind: 'pool', workers: 40 } },
+  ] as const;
+  const [users] = await runWorkload({ replicate: 'rows', durationMs: 30_000, callers });
+  expect(users!.filter(({ error }) => error).length).toBeGreaterThan(50);
+  expect(users!.filter(({ job, error }) => job % 5 !== 0 && error)).toEqual([]);
+});
+
+const aborting = { deadline: 'abort', attempts: 3, retryAfterMs: 300, hasJitter: true } as const;
+
 const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
+  'a caller that aborts after 400 ms': {
+    replicate: 'rows',
+    callers: [{ ...aborting, via: 'app', member: 1, arrivals: rate(15), commandMs: 40, deadlineMs: 400 }],
+    disturbances: [{ kind: 'diskStall', atMs: 1000, forMs: 4000 }],
+  },
+  '20 small clients that abort their calls': {
+    replicate: 'rows',
+    callers: Array.from({ length: 20 }, (_, at) => ({
+      ...aborting,
+      via: 'client',
+      arrivals: rate(0.3 + at / 125),
+      commandMs: 80,
+      deadlineMs: 1000,
+    })),
+    disturbances: [{ kind: 'diskStall', atMs: 1000, forMs: 4000 }],
+  },
   "commands that take 40% of their signal's time": {
     replicate: 'commands',
     peerRoundTripMs: 60,

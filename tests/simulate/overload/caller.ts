@@ -98,7 +98,9 @@ export class Caller {
       const signal = this.#abortAfter(timeoutMs, deadline === 'signal' ? 'TimeoutError' : 'AbortError');
       return { timeoutMs: Math.max(5000, 2 * timeoutMs), signal };
     }
-    if (deadline === 'cancelable') return { timeoutMs, signal: new AbortController().signal };
+    if (deadline === 'leaving' && job % 5 === 0)
+      return { timeoutMs, signal: this.#abortAfter(timeoutMs * (0.1 + (job % 7) / 15), 'AbortError') };
+    if (deadline === 'cancelable' || deadline === 'leaving') return { timeoutMs, signal: new AbortController().signal };
     return deadline === 'mixed' && job % 5 === 0
       ? { timeoutMs, signal: this.#abortAfter(timeoutMs / 4, 'TimeoutError') }
       : { timeoutMs };

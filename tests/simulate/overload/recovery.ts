@@ -1,7 +1,7 @@
 import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import type { Attempt } from './caller.js';
 import { runWorkload } from './simulation.js';
-import { drawStalledWorkload, drawWorkload } from './workload.js';
+import { drawImpatientWorkload, drawStalledWorkload, drawWorkload } from './workload.js';
 import type { CallerPlan, Workload } from './workload.js';
 
 const MAX_LOAD = 0.7;
@@ -43,7 +43,7 @@ const spreadsRetries = ({ attempts = 1, retryAfterMs = 0, hasJitter }: CallerPla
 /** Draws applications until one has a disturbance, is below 70% of the capacity, and has jitter in all its retries. */
 export async function drawRecoverable(seed: number): Promise<Workload> {
   const rng = new Rng(seed);
-  const draw = rng.chance(1 / 3) ? drawStalledWorkload : drawWorkload;
+  const draw = rng.chance(0.5) ? drawWorkload : rng.chance(2 / 3) ? drawStalledWorkload : drawImpatientWorkload;
   for (;;) {
     const workload = draw(rng.seed());
     if (workload.disturbances?.length && workload.callers.every(spreadsRetries) && (await isBelowCapacity(workload)))

@@ -24,9 +24,9 @@ export interface CallerPlan {
   /**
    * How the calls state their deadline. `signal` is `AbortSignal.timeout`, and `abort` is a plain signal, like that of an HTTP
    * request. `cancelable` adds a signal that never fires. `mixed` gives every fifth job a signal with a quarter of the time.
-   * Default `timeoutMs`.
+   * `leaving` gives every job a plain signal, and aborts every fifth within half of the time, as users who leave do. Default `timeoutMs`.
    */
-  readonly deadline?: 'timeoutMs' | 'signal' | 'abort' | 'cancelable' | 'mixed';
+  readonly deadline?: 'timeoutMs' | 'signal' | 'abort' | 'cancelable' | 'mixed' | 'leaving';
   /** Default 1. */
   readonly attempts?: number;
   readonly retryAfterMs?: number;
@@ -110,6 +110,31 @@ export function drawStalledWorkload(seed: number): Workload {
   return { ...drawWorkload(rng.seed()), callers: [caller], disturbances: [stall] };
 }
 
+/** Many small clients share a stalled workload's load, or its caller aborts within half a second, or both. */
+export function drawImpatientWorkload(seed: number): Workload {
+  const rng = new Rng(seed);
+  const stalled = drawStalledWorkload(rng.seed());
+  const [clients, deadlineMs] = rng.pick<[number, number]>([
+    [1, rng.whole(200, 480)],
+    [rng.whole(5, 40), rng.whole(200, 480)],
+    [rng.whole(5, 40), rng.pick([1000, 2000])],
+  ]);
+  const commandMs = rounded(rng.spread(deadlineMs / 25 + 10, deadlineMs / 10));
+  const perSecond = (1000 * rng.between(0.4, 0.7)) / commandMs / clients;
+  const deadline = clients === 1 ? 'abort' : rng.pick(['signal', 'abort'] as const);
+  const callers = listOf(clients, (): CallerPlan => ({
+    ...stalled.callers[0]!,
+    ...(clients > 1 && { via: 'client' }),
+    roundTripMs: 1,
+    // Different rates keep the clients from sending in step.
+    arrivals: { kind: 'rate', perSecond: perSecond * rng.between(0.8, 1.2) },
+    commandMs,
+    deadlineMs,
+    deadline,
+  }));
+  return { ...stalled, peerRoundTripMs: 1, writeMs: 2, callers };
+}
+
 /** `load` is the share of the cluster's capacity that the caller asks for. */
 function drawCaller(rng: Rng, load: number): CallerPlan {
   const via = rng.pick(['node', 'session', 'app', 'app', 'client', 'client'] as const);
@@ -122,7 +147,7 @@ function drawCaller(rng: Rng, load: number): CallerPlan {
     commandMs,
     costs: rng.pick(['equal', 'equal', 'uniform', 'rarelyTenfold'] as const),
     deadlineMs,
-    deadline: rng.pick(['timeoutMs', 'timeoutMs', 'cancelable', 'signal', 'abort', 'mixed'] as const),
+    deadline: rng.pick(['timeoutMs', 'timeoutMs', 'cancelable', 'signal', 'abort', 'mixed', 'leaving'] as const),
     attempts: rng.pick([1, 1, 3, 5]),
     retryAfterMs: rng.pick([0, 100, 300, 1000]),
     hasJitter: rng.chance(2 / 3),
