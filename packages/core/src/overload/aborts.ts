@@ -11,7 +11,7 @@ export class Aborts {
   /** How long the last call with a signal waited for its result, and until when that says something about other calls. */
   #servedMs = 0;
   #servedUntil: number = Number.NEGATIVE_INFINITY;
-  /** The start of the first call that was aborted since the last result. */
+  /** The start of the first call that was aborted since such calls last got a result. */
   #abortingSince: number = Number.POSITIVE_INFINITY;
   #stuckMs = 0;
 
@@ -20,11 +20,12 @@ export class Aborts {
     return this.#stuckMs;
   }
 
-  /** Records the result of a call that has waited for `waitedMs`. */
-  served(now: number, waitedMs: number, hasSignal: boolean, isFast: boolean): void {
-    this.#abortingSince = Number.POSITIVE_INFINITY;
+  /** Records the result of a call that has waited for `waitedMs`. `isPrompt` says that it has hardly been queued. */
+  served(now: number, waitedMs: number, hasSignal: boolean, isPrompt: boolean): void {
+    // Calls without a signal can get slow results while every call with one is aborted.
+    if (hasSignal || isPrompt) this.#abortingSince = Number.POSITIVE_INFINITY;
     // A slow result within the deadline does not show that the queue has drained.
-    if (isFast || (hasSignal && waitedMs > this.#stuckMs)) this.#stuckMs = 0;
+    if (isPrompt || (hasSignal && waitedMs > this.#stuckMs)) this.#stuckMs = 0;
     if (!hasSignal) return;
     this.#servedMs = waitedMs;
     this.#servedUntil = now + 2 * waitedMs;
