@@ -9,7 +9,7 @@ const WORKLOADS = 200;
 const RECOVERIES = 300;
 
 // Some callers lose by chance, and some because a refusal gives their share to a competitor. So this judges how often that happens.
-// Each limit is about three standard deviations from the average in the manual, because the search runs new seeds every night.
+// The limits leave room for chance, because the search runs new seeds every night.
 test(`the overload rule rarely harms a caller of a random application, and often helps (seed ${seed})`, async () => {
   const results: (Comparison & { json: string })[] = [];
   for (let number = 0; number < WORKLOADS; number++) {

@@ -150,6 +150,11 @@ const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
     callers: [{ ...aborting, via: 'app', member: 1, arrivals: rate(15), commandMs: 40, deadlineMs: 400 }],
     disturbances: [{ kind: 'diskStall', atMs: 1000, forMs: 4000 }],
   },
+  'a follower that aborts its forwarded commands': {
+    replicate: 'rows',
+    callers: [{ ...aborting, via: 'node', member: 1, arrivals: rate(18), commandMs: 35, deadlineMs: 350 }],
+    disturbances: [{ kind: 'failover', atMs: 2000, forMs: 6000 }],
+  },
   '20 small clients that abort their calls': {
     replicate: 'rows',
     callers: Array.from({ length: 20 }, (_, at) => ({
