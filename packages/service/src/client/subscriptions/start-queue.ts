@@ -1,18 +1,21 @@
 import { onAbort } from '@raft/core/internal';
 
-const maxStarting = 64;
-
 /**
  * Limits how many subscriptions a client starts at a time. All of them start again after an election, and a burst of
  * thousands would block the server for long enough to cause the next election.
  */
 export class StartQueue {
   readonly #waiting = new Set<() => void>();
+  readonly #maxStarting: number;
   #running = 0;
+
+  constructor(maxStarting: number) {
+    this.#maxStarting = maxStarting;
+  }
 
   /** Rejects without calling `start` if the signal aborts during the wait. */
   async run<Result>(signal: AbortSignal, start: () => Promise<Result>): Promise<Result> {
-    if (this.#running < maxStarting) this.#running++;
+    if (this.#running < this.#maxStarting) this.#running++;
     else await this.#wait(signal);
     try {
       return await start();
