@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { type } from 'arktype';
 import * as v from 'valibot';
@@ -53,12 +52,12 @@ describe.each<{ name: string } & Record<'user' | 'job' | 'price' | 'converted' |
     count: type({ count: 'number' }),
   },
 ])('with $name', ({ user, job, price, converted, count }) => {
-  it('stores only what a read returns', async () => {
+  it('stores only the properties that a read returns', async () => {
     const { store, stored } = await open(user);
     const body = { name: ' ada ', password: 'secret', tags: [{ id: 1, password: 'secret' }] };
     for (const write of [() => store.set('k', body), () => store.update('k', () => body)]) {
       await write();
-      expect(await stored()).toEqual({ name: 'ada', tags: [{ id: 1 }] });
+      expect(await stored()).toEqual({ name: ' ada ', tags: [{ id: 1 }] });
     }
   });
 
@@ -160,7 +159,7 @@ describe('a write', () => {
       { a: { x: 1 } },
     ],
     ['an instance', point.transform((value) => new Point(value)), { x: 1 }, { x: 1 }],
-    ['a fallback', z.object({ n: z.number().catch(0) }), { n: 'secret' }, { n: 0 }],
+    ['a fallback', z.object({ n: z.number().catch(0) }), { n: 'none' }, { n: 'none' }],
     ['a default that is not valid input', z.object({ on: z.stringbool().default(false) }), {}, {}],
     ['a computed property', z.strictObject({ x: z.number() }).transform(({ x }) => ({ x, y: x })), { x: 1 }, { x: 1 }],
     [
@@ -217,8 +216,8 @@ describe('a write', () => {
         { name: 'a', day: '2020-01-01' },
       ],
       [
-        { name: 'a', day: '2020-01-01' },
         { name: 'b', day: '2021-01-01' },
+        { name: 'a', day: '2020-01-01' },
       ],
     ],
     ['a reformatted id', z.uuid().transform((id) => id.replaceAll('-', '')), uuid, uuid],
@@ -243,19 +242,25 @@ describe('a write', () => {
   it('supports methods, and properties that differ at each read', async () => {
     const { store, stored } = await open(aged.transform((value) => ({ ...value, half: () => value.x / 2 })));
     await store.set('k', { x: 2, password: 'secret' });
-    expect([await stored(), (await store.get('k'))?.value.half()]).toEqual([{ x: 2, age: expect.any(Number) }, 1]);
+    expect([await stored(), (await store.get('k'))?.value.half()]).toEqual([{ x: 2 }, 1]);
   });
 
-  it.each([20, 100])('is rejected for a hash of up to %i characters, which would be stored', async (max) => {
-    const { store, stored } = await open(
-      z.object({
-        password: z
-          .string()
-          .max(max)
-          .transform(async (text) => hash('sha256', text)),
-      }),
-    );
-    await expect(store.set('k', { password: 'secret' })).rejects.toThrow('hashes "password"');
+  const decrypt = (text: string) => Buffer.from(text, 'hex').toString();
+  const sealed = z.object({ sealed: z.string() });
+
+  it.each<[string, AnySchema]>([
+    ['decrypts it in place', z.object({ sealed: z.string().transform((text) => decrypt(text) || text) })],
+    ['decrypts it into another property', sealed.transform((value) => ({ ...value, token: decrypt(value.sealed) }))],
+    ['redacts it', z.object({ sealed: z.string().transform(() => ({ toJSON: () => '[redacted]' })) })],
+  ])('stores the input of a secret if the schema %s', async (_, schema) => {
+    const { store, stored } = await open(schema);
+    await store.set('k', { sealed: '736563726574', other: 1 });
+    expect(await stored()).toEqual({ sealed: '736563726574' });
+  });
+
+  it('does not store a required field that the schema clears', async () => {
+    const { store, stored } = await open(z.object({ password: z.string().transform(() => undefined) }));
+    await expect(store.set('k', { password: 'secret' })).rejects.toThrow('would not read back');
     expect(await stored()).toBeUndefined();
   });
 
@@ -415,8 +420,21 @@ describe('an update', () => {
       'follows elements that the schema sorts',
       z.array(item).transform((all) => all.toSorted((x, y) => x.sku.localeCompare(y.sku))),
       [b, a],
-      (old) => old.toReversed(),
+      (old) => old,
       [a, b],
+    ],
+    [
+      'gives nothing to an element that replaces a similar one',
+      z.array(z.object({ user: z.number(), role: z.string() })),
+      [
+        { user: 1, role: 'member', token: 'T1' },
+        { user: 2, role: 'member', token: 'T2' },
+      ],
+      (old) => [old[1], { user: 3, role: 'member' }],
+      [
+        { user: 2, role: 'member', token: 'T2' },
+        { user: 3, role: 'member' },
+      ],
     ],
     ['gives nothing to a new element', z.array(item), [a], () => [{ sku: 'c', n: 1 }], [{ sku: 'c', n: 1 }]],
     ['gives nothing to a new twin', z.array(item), [a], (old) => [{ sku: 'a', n: 1 }, ...old], [{ sku: 'a', n: 1 }, a]],
@@ -478,5 +496,19 @@ describe('an update', () => {
     ]);
     await expect(store.update('k', (old) => [{ ...old[0], sku: 'b' }])).rejects.toThrow('transform "0.price" twice');
     expect(await stored()).toEqual([{ sku: 'a', price: 3 }]);
+  });
+
+  it.each<[string, AnySchema, unknown, (old: Untyped) => unknown]>([
+    ['moves to another field', z.object({ a: euros, b: euros }), { a: 3, b: 4 }, ({ a, b }) => ({ a: b, b: a })],
+    [
+      'cannot be traced to its input',
+      z.array(euros).transform((all) => all.toSorted((x, y) => x - y)),
+      [5, 3],
+      (old) => old.slice(1),
+    ],
+  ])('is rejected if a transformed value %s', async (_, schema, before, change) => {
+    const { store, stored } = await open(schema, before);
+    await expect(store.update('k', change)).rejects.toThrow('twice');
+    expect(await stored()).toEqual(before);
   });
 });

@@ -1,4 +1,14 @@
-import { isObject, isPlain, isSame, mapProperties, own, type Path, type Properties, put } from './json-values.js';
+import {
+  isObject,
+  isPlain,
+  isSame,
+  mapProperties,
+  own,
+  type Path,
+  type Properties,
+  put,
+  valueAt,
+} from './json-values.js';
 import { isReplacement, matchElements, matchOutputs } from './matching.js';
 import { contentsLike, outputForm } from './stored-form.js';
 
@@ -40,12 +50,11 @@ export class HiddenData {
     return this.#link(this.#root, result, written);
   }
 
-  /** Whether the primitive at `path` has no stored part, but equals an output, and so may have been transformed already. */
+  /** Whether the primitive at `path` is not in its stored place, but equals an output, and so may have been transformed already. */
   mayBeOutput(root: Link, path: Path): boolean {
-    const parent = path.slice(0, -1).reduce<Link | undefined>((link, name) => childOf(link, name), root);
-    if (path.length === 0 || parent === undefined || childOf(parent, path.at(-1)!) !== undefined) return false;
-    const isLoose = parent.part === undefined || Array.isArray(parent.written);
-    return isLoose && this.#outputs.has(own(parent.written, path.at(-1)!));
+    const link = path.reduce<Link | undefined>((parent, name) => childOf(parent, name), root);
+    const written = valueAt(root.written, path);
+    return link?.part?.shown !== written && this.#outputs.has(written);
   }
 
   #compare(parent: Part | undefined, stored: unknown, shown: unknown, value: unknown): Part {

@@ -86,10 +86,13 @@ export function matchElements(
     );
     return new Set(ranked.values().flatMap(([best, next]) => (best!.score === next?.score ? [] : [best!])));
   };
+  // A callback that has moved some elements as they are has removed or added the others, not copied them.
+  const keepsPositions = known.every((index, at) => (index ?? at) === at);
   for (const { source, at, isNamed } of winners('source').intersection(winners('at'))) {
     const [old, written] = [from[source] as Properties, to[at]];
     if (own(old, 'id') !== undefined && !isSame(old['id'], own(written, 'id'))) continue;
-    if (isNamed || !Object.keys(old).some((name) => isOtherString(old[name], own(written, name)))) match(source, at);
+    const isSimilar = keepsPositions && !Object.keys(old).some((name) => isOtherString(old[name], own(written, name)));
+    if (isNamed || isSimilar) match(source, at);
   }
   return indexes;
 }

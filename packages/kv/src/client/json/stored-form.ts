@@ -5,21 +5,23 @@ import { matchOutputs } from './matching.js';
 // check that the schema reads it back as that output.
 
 /**
- * Returns the output wherever JSON can represent it, and otherwise the input. An instance that lacks a property of its
- * input may hold it in a private field, where no check would miss it, so it is left out unless `opensInstances` is set.
+ * Returns the properties of the output, with the input of each field that has one: a transform may have decrypted or
+ * redacted it. An instance that lacks a property of its input may hold it in a private field, where no check would miss
+ * it, so it is left out. With `isShown`, returns the JSON of the output itself wherever it has any.
  */
-export function outputForm(input: unknown, output: unknown, opensInstances: boolean = false): unknown {
+export function outputForm(input: unknown, output: unknown, isShown: boolean = false): unknown {
+  if (!isShown && input !== undefined && !isObject(input)) return output === undefined ? undefined : input;
   if (!isObject(input) && hasToJson(output)) output = output.toJSON();
   if (output === null || typeof output === 'string' || typeof output === 'boolean' || Number.isFinite(output))
     return output;
   const contents = contentsLike(input, output);
-  const child = (value: unknown, name: string | number): unknown => outputForm(own(input, name), value, opensInstances);
+  const child = (value: unknown, name: string | number): unknown => outputForm(own(input, name), value, isShown);
   if (Array.isArray(contents)) return contents.map((element, at) => child(element, at) ?? null);
   if (isPlain(contents)) return mapProperties(contents, child);
   if (
     isPlain(input) &&
     isObject(output) &&
-    (opensInstances || Object.keys(input).every((name) => Object.hasOwn(output, name)))
+    (isShown || Object.keys(input).every((name) => Object.hasOwn(output, name)))
   )
     return mapProperties(output, child);
   return output === undefined || hasProperties(input) ? undefined : input;
@@ -27,6 +29,8 @@ export function outputForm(input: unknown, output: unknown, opensInstances: bool
 
 /** Returns the input without the properties that the output lacks, and with its elements in the order of the output. */
 export function inputForm(input: unknown, output: unknown): unknown {
+  // A field that a transform has cleared may be a secret, unless it was empty.
+  if (output === undefined) return input === '' || input === null ? input : undefined;
   if (!hasProperties(input)) return input;
   const [contents, form] = [contentsLike(input, output), outputForm(input, output)];
   if (!isObject(contents) || !isObject(form)) return undefined;
@@ -56,6 +60,14 @@ export function retreat(form: unknown, input: unknown, paths: readonly Path[], o
     else put(form, name, child);
   }
   return form;
+}
+
+/** Returns the paths of the properties that `form` has and `input` lacks. */
+export function additions(input: unknown, form: unknown): Path[] {
+  if (!isAligned(form, input)) return [];
+  return Object.entries(form).flatMap(([name, value]) =>
+    own(input, name) === undefined ? [[name]] : additions(own(input, name), value).map((path) => [name, ...path]),
+  );
 }
 
 /** Returns the paths at which an output of a schema differs from `expected`, which is another output or its JSON. */
