@@ -5,4 +5,4 @@ import { defineStateMachine } from '@raft/core';
 const commands = { add: (state) => ++state.total };
 if (process.env['RELEASE'] === '2') commands['reset'] = (state) => (state.total = 0);
 
-export default defineStateMachine({ initial: { total: 0 }, commands, queries: {} });
+export default defineStateMachine({ replicate: 'commands', initial: { total: 0 }, commands, queries: {} });

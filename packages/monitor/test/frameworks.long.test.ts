@@ -22,7 +22,7 @@ test.each([
       import { secureHeaders } from 'hono/secure-headers';
       const app = new Hono();
       app.use(secureHeaders(), (c, next) => (c.req.query('deny') ? c.text('', 401) : next()));`,
-    listen: `const options = { fetch: app.fetch, hostname: '127.0.0.1', port: 0 };
+    listen: `const options = { fetch: app.fetch, overrideGlobalObjects: false, hostname: '127.0.0.1', port: 0 };
       const server = serve(options, ({ port }) => console.log('http://127.0.0.1:' + port));`,
   },
 ])("the README's recipe mounts the monitor in $name", async ({ name, create, listen }) => {
