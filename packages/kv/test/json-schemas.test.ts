@@ -251,6 +251,12 @@ describe('a write', () => {
   it.each<[string, AnySchema]>([
     ['decrypts it in place', z.object({ sealed: z.string().transform((text) => decrypt(text) || text) })],
     ['decrypts it into another property', sealed.transform((value) => ({ ...value, token: decrypt(value.sealed) }))],
+    [
+      'decrypts it into a declared property',
+      sealed
+        .extend({ token: z.string().optional() })
+        .transform((value) => ({ ...value, token: decrypt(value.sealed) })),
+    ],
     ['redacts it', z.object({ sealed: z.string().transform(() => ({ toJSON: () => '[redacted]' })) })],
   ])('stores the input of a secret if the schema %s', async (_, schema) => {
     const { store, stored } = await open(schema);
@@ -496,6 +502,13 @@ describe('an update', () => {
     ]);
     await expect(store.update('k', (old) => [{ ...old[0], sku: 'b' }])).rejects.toThrow('transform "0.price" twice');
     expect(await stored()).toEqual([{ sku: 'a', price: 3 }]);
+  });
+
+  it('succeeds if a computed property was stored, and differs at each read', async () => {
+    let reads = 0;
+    const counted = z.object({ n: z.number() }).transform((value) => ({ ...value, reads: ++reads }));
+    const { store } = await open(counted, { n: 1, reads: -1 });
+    expect((await store.update('k', (old) => ({ ...old, n: 2 }))).value).toMatchObject({ n: 2 });
   });
 
   it.each<[string, AnySchema, unknown, (old: Untyped) => unknown]>([
