@@ -155,6 +155,13 @@ const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
     callers: [{ ...aborting, via: 'node', member: 1, arrivals: rate(18), commandMs: 35, deadlineMs: 350 }],
     disturbances: [{ kind: 'failover', atMs: 2000, forMs: 6000 }],
   },
+  'a caller that aborts after 281 ms, and gets a few results just in time': {
+    replicate: 'rows',
+    callers: [
+      { ...aborting, via: 'app', member: 1, arrivals: rate(19.9), commandMs: 24, deadlineMs: 281, retryAfterMs: 1000 },
+    ],
+    disturbances: [{ kind: 'diskStall', atMs: 2000, forMs: 3675 }],
+  },
   '20 small clients that abort their calls': {
     replicate: 'rows',
     callers: Array.from({ length: 20 }, (_, at) => ({

@@ -11,21 +11,29 @@ export class Aborts {
   /** How long the last call with a signal waited for its result, and until when that says something about other calls. */
   #servedMs = 0;
   #servedUntil: number = Number.NEGATIVE_INFINITY;
-  /** The start of the first call that was aborted since such calls last got a result. */
+  /** The start of the current series of aborted calls, and their longest wait. */
   #abortingSince: number = Number.POSITIVE_INFINITY;
-  #stuckMs = 0;
+  #abortMs = 0;
+  #isStuck = false;
 
-  /** The longest wait of the aborted calls since the caller got stuck, or 0 if it is not stuck. */
-  get stuckMs(): number {
-    return this.#stuckMs;
+  /** The longest wait in the current series of aborted calls, or 0 without one. */
+  get abortMs(): number {
+    return this.#abortMs;
+  }
+
+  /** Whether that series has lasted too long for a stall. */
+  get isStuck(): boolean {
+    return this.#isStuck;
   }
 
   /** Records the result of a call that has waited for `waitedMs`. `isPrompt` says that it has hardly been queued. */
   served(now: number, waitedMs: number, hasSignal: boolean, isPrompt: boolean): void {
-    // Calls without a signal can get slow results while every call with one is aborted.
-    if (hasSignal || isPrompt) this.#abortingSince = Number.POSITIVE_INFINITY;
-    // A slow result within the deadline does not show that the queue has drained.
-    if (isPrompt || (hasSignal && waitedMs > this.#stuckMs)) this.#stuckMs = 0;
+    // Even in an overload, calls without a signal get slow results, and a few with one are just in time.
+    if (isPrompt || (hasSignal && waitedMs > this.#abortMs)) {
+      this.#abortingSince = Number.POSITIVE_INFINITY;
+      this.#abortMs = 0;
+      this.#isStuck = false;
+    }
     if (!hasSignal) return;
     this.#servedMs = waitedMs;
     this.#servedUntil = now + 2 * waitedMs;
@@ -38,8 +46,8 @@ export class Aborts {
     if (!isTimeout && waitedMs < this.#servedMs && now < this.#servedUntil) return false;
     if (waitedMs <= MIN_ABORT_MS) return isTimeout || isLong;
     this.#abortingSince = Math.min(this.#abortingSince, now - waitedMs);
-    const isStuck = now - this.#abortingSince > STUCK_MS;
-    if (isStuck) this.#stuckMs = Math.max(this.#stuckMs, waitedMs);
-    return isTimeout || isLong || isStuck;
+    this.#abortMs = Math.max(this.#abortMs, waitedMs);
+    this.#isStuck = now - this.#abortingSince > STUCK_MS;
+    return isTimeout || isLong || this.#isStuck;
   }
 }
