@@ -69,7 +69,7 @@ export function matchElements(
         if (group.length <= maxCandidates) for (const { source } of group) add(source, 1);
         if (isString && group.length === 1) named.add(group[0]!.source);
       }
-      // A unique string at the same index outweighs a number that happens to equal that of another element.
+      // A unique string at the same index outweighs a number that happens to equal another element's.
       if (named.has(at)) add(at, 0.5);
       for (const source of sharers(at)) {
         add(source, 0.5);
