@@ -257,6 +257,10 @@ describe('a write', () => {
         .extend({ token: z.string().optional() })
         .transform((value) => ({ ...value, token: decrypt(value.sealed) })),
     ],
+    [
+      'decrypts it into a URL',
+      sealed.transform((value) => ({ ...value, url: new URL(`db://${decrypt(value.sealed)}`) })),
+    ],
     ['redacts it', z.object({ sealed: z.string().transform(() => ({ toJSON: () => '[redacted]' })) })],
   ])('stores the input of a secret if the schema %s', async (_, schema) => {
     const { store, stored } = await open(schema);
@@ -513,6 +517,12 @@ describe('an update', () => {
 
   it.each<[string, AnySchema, unknown, (old: Untyped) => unknown]>([
     ['moves to another field', z.object({ a: euros, b: euros }), { a: 3, b: 4 }, ({ a, b }) => ({ a: b, b: a })],
+    [
+      'has a fallback, and cannot be traced to its input',
+      z.array(euros.catch(0)).transform((all) => all.toSorted((x, y) => x - y)),
+      [5, 3],
+      (old) => old.slice(1),
+    ],
     [
       'cannot be traced to its input',
       z.array(euros).transform((all) => all.toSorted((x, y) => x - y)),
