@@ -261,6 +261,16 @@ describe('a write', () => {
       'decrypts it into a URL',
       sealed.transform((value) => ({ ...value, url: new URL(`db://${decrypt(value.sealed)}`) })),
     ],
+    [
+      'decrypts it into a property with a format',
+      sealed
+        .extend({ token: z.enum(['secret']).optional() })
+        .transform((value) => ({ ...value, token: decrypt(value.sealed) })),
+    ],
+    [
+      'mixes it with a nonce',
+      sealed.transform((value) => ({ ...value, token: decrypt(value.sealed) + Math.random() })),
+    ],
     ['redacts it', z.object({ sealed: z.string().transform(() => ({ toJSON: () => '[redacted]' })) })],
   ])('stores the input of a secret if the schema %s', async (_, schema) => {
     const { store, stored } = await open(schema);
