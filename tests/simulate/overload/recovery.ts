@@ -66,7 +66,7 @@ function resultsFrom(from: number, attempts: readonly Attempt[]): number {
   return attempts.filter(({ job, endedAt, error }) => jobs.has(job) && endedAt >= from && !error).length;
 }
 
-/** Runs a workload until 45 s after its disturbances, and compares its last results with those of an undisturbed run. */
+/** Runs a workload until 45 s after its disturbances, and compares its last results with an undisturbed run. */
 export async function recoveryOf(workload: Workload): Promise<Recovery> {
   let disturbed: Attempt[][] = [];
   let durationMs = 0;

@@ -22,7 +22,7 @@ export interface CallerPlan {
   /** Default 5000. */
   readonly deadlineMs?: number;
   /**
-   * How the calls state their deadline. `signal` is `AbortSignal.timeout`, and `abort` is a plain signal, like that of an HTTP
+   * How the calls state their deadline. `signal` is `AbortSignal.timeout`, and `abort` is a plain signal, as from an HTTP
    * request. `cancelable` adds a signal that never fires. `mixed` gives every fifth job a signal with a quarter of the time.
    * `leaving` gives every job a plain signal, and aborts every fifth within half of the time, as users who leave do. Default `timeoutMs`.
    */
