@@ -189,7 +189,7 @@ describe('the --config file', () => {
   it.each([
     ['UTF-8 with a BOM', Buffer.from(`\ufeff${accented}`)],
     ['UTF-16LE with CRLF', Buffer.from(`\ufeff${accented.replaceAll('\n', '\r\n')}`, 'utf16le')],
-    ['UTF-16BE without a BOM', Buffer.from(accented, 'utf16le').swap16()],
+    ['UTF-16BE', Buffer.from(`\ufeff${accented}`, 'utf16le').swap16()],
     ['CR line endings', Buffer.from(accented.replaceAll('\n', '\r'))],
   ])('may be saved as %s', async (_, bytes) => {
     expect(readOptions(await read(bytes))).toEqual(readOptions(await read(accented)));

@@ -1,13 +1,15 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
- * Decodes a file that arrives in any number of pieces, in UTF-8 or in UTF-16 (the default of Windows PowerShell).
- * Removes a byte order mark and normalizes line endings to `\n`.
+ * Decodes a file that arrives in any number of pieces, in UTF-8 unless its byte order mark says UTF-16, as in
+ * Windows PowerShell. Removes that mark, and normalizes line endings to `\n`.
  */
 export class TextFileDecoder {
   readonly #errorFor: (problem: string) => Error;
   #decoder: InstanceType<typeof TextDecoder> | undefined;
-  /** The first byte, while it is the only one. Detecting the encoding takes two. */
+  /** The first byte, while it is the only one. The byte order mark of UTF-16 has two. */
   #head: Uint8Array = new Uint8Array(0);
   #endsWithReturn = false;
 
@@ -27,7 +29,7 @@ export class TextFileDecoder {
       this.#head = bytes;
       return '';
     }
-    this.#decoder = new TextDecoder(detectEncoding(bytes), { fatal: true });
+    this.#decoder = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true });
     return this.#textOf(this.#decoder, bytes, true);
   }
 
@@ -52,11 +54,4 @@ export class TextFileDecoder {
     this.#endsWithReturn = text.endsWith('\r');
     return rest.replaceAll(/\r\n?/g, '\n');
   }
-}
-
-/** Without a byte order mark, UTF-16 is recognized by the zero byte of its first ASCII character. */
-function detectEncoding([first, second]: Uint8Array): TextEncoding {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
 }

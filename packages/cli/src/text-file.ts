@@ -11,7 +11,7 @@ export interface TextFile {
 const maxBytes = 1024 * 1024;
 
 /**
- * Reads a small file that a person wrote, in UTF-8 or in UTF-16 (the default of Windows PowerShell). Throws the
+ * Reads a small file that a person wrote, in UTF-8, or in UTF-16 with a byte order mark. Throws the
  * system's error if the file cannot be read, and {@link UsageError} if it is larger than 1 MiB or is not text. That
  * error begins with `source` and never quotes the file, which may contain a secret.
  */

@@ -20,7 +20,6 @@ it.each([
   ['two files with BOMs, concatenated', '\ufeffone\n\ufefftwo'],
   ['CR line endings', text.replaceAll('\n', '\r')],
   ['UTF-16LE with CRLF', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
-  ['UTF-16LE without a BOM', Buffer.from(text, 'utf16le')],
   ['UTF-16BE', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
 ])('reads secrets from %s', (_, content) => {
   expect(secretsIn(content)).toEqual(['one', 'two']);
@@ -28,7 +27,8 @@ it.each([
 
 it.each([
   ['Latin-1', Buffer.from('m\u00fcller', 'latin1'), 'is not valid UTF-8'],
-  ['truncated UTF-16', Buffer.from(text, 'utf16le').subarray(0, -1), 'is not valid UTF-16LE'],
+  ['truncated UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le').subarray(0, -1), 'is not valid UTF-16LE'],
+  ['UTF-16LE without a BOM', Buffer.from(text, 'utf16le'), 'contains NUL characters; save it as UTF-8'],
   ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'contains NUL characters'],
   ['a large file', 'x'.repeat(2 ** 20 + 1), 'is larger than 1 MiB'],
   ['a file with many lines', 'x\n'.repeat(2 ** 19), 'has more than 1000 secrets'],

@@ -93,7 +93,7 @@ describe('text that is not UTF-8', () => {
     ['a key', 'raft-client set caf$e 1', /argument "caf\ufffd" is not valid UTF-8.*--encoding base64/],
     ['a value', 'raft-client set key --value=$e', /not valid UTF-8.*--encoding base64/],
     ['a key that looks like its value', 'raft-client set $e \ufffd', /not valid UTF-8/],
-    ['a key that npx has decoded', 'npm_config_user_agent=npm/10 raft-client set \ufffd 1', /contains U\+FFFD/],
+    ['a key that npx has decoded', 'raft-client set \ufffd 1', /contains U\+FFFD/],
     ['an argument for a locked command', 'raft-client lock job -- echo $e', /not valid UTF-8.*in a script/],
     ['a directory', 'raft-server certs --peers 1=localhost:1 --out $e', /not valid UTF-8/],
     ['a variable', 'RAFT_CLUSTER_DATA=$e raft-cluster stop', /: RAFT_CLUSTER_DATA is not valid UTF-8/],
@@ -113,9 +113,9 @@ describe('text that is not UTF-8', () => {
     expect([code, stderr]).toEqual([0, expect.stringContaining('warning: OTHER is not valid UTF-8')]);
   });
 
-  it('is distinguished from a real U+FFFD', async (context) => {
-    if (process.platform !== 'linux') context.skip('needs /proc');
-    expect(await run('client', ['set', '\ufffd', '1'], { env })).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
+  it('leaves base64 as the way to pass a real U+FFFD', async () => {
+    const outcome = await run('client', ['set', '77+9', 'MQ==', '--encoding', 'base64'], { env });
+    expect(outcome).toEqual({ code: 0, stdout: 'ok\n', stderr: '' });
   });
 });
 

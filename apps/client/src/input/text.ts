@@ -6,22 +6,23 @@ export class InputError extends Error {
 }
 
 /**
- * Decodes a stream like any other text file. If it is not text, yields everything up to the first invalid byte and then
+ * Decodes a stream like any other text file. If it is not text, yields the lines before the first invalid one and then
  * throws {@link InputError}, so that the caller knows the line.
  */
 export async function* textOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, void> {
   const decoder = new TextFileDecoder((problem) => new InputError(problem));
-  // A decoder that fails returns nothing of the chunk. This one stays a chunk behind, to redo it byte by byte.
-  const behind = new TextFileDecoder((problem) => new InputError(problem));
   for await (const chunk of chunks) {
-    let text: string;
+    let text = '';
     try {
-      text = decoder.decode(chunk);
+      // Decode line by line, because a decoder that fails returns nothing of its input.
+      for (let start = 0, end = 0; start < chunk.length; start = end) {
+        end = chunk.indexOf(0x0a, start) + 1 || chunk.length;
+        text += decoder.decode(chunk.subarray(start, end));
+      }
     } catch (error) {
-      for (const byte of chunk) yield behind.decode(Uint8Array.of(byte));
+      yield text;
       throw error;
     }
-    behind.decode(chunk);
     yield text;
   }
   yield decoder.end();
