@@ -42,6 +42,8 @@ it.each([
   ['rows users --backup b --at index:1', '--at needs --archive'],
   ['rows users --match []', '--match needs --index'],
   ['rows users --index i --match paris', 'must be a JSON array'],
+  ['rows users --index i --match [9007199254740993]', 'too large for an exact number'],
+  [`rows users --index i --match ${'['.repeat(300)}${']'.repeat(300)}`, 'is nested more than'],
   ['rows users --index i --start a', 'cannot use both --index and --start'],
   ['rows users --csv --output json', 'cannot use both --csv and --output json'],
   ['rows users YQ== --encoding base64', 'does not accept --encoding base64'],

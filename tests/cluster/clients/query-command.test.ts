@@ -89,7 +89,7 @@ it('queries the tables of joinCluster with a read token', async () => {
 it('passes each argument as typed, or rejects it', async () => {
   const run = await started(defineStateMachine({ ...plain, initial: {} })());
   const echo = (args: string): Promise<Outcome> => run(`query echo ${args} --output json`);
-  expect(await echo(`1.10 {"max":1e300,"id":"1234567890123456789"} [0.1234567890123456789] 'tis`)).toEqual(
+  expect(await echo(`1.10 {"max":1e300,"id":"1234567890123456789"} [0.12345678901234568] 'tis`)).toEqual(
     printed(`{"result":[1.1,{"max":1e+300,"id":"1234567890123456789"},[0.12345678901234568],"'tis"]}`),
   );
   expect(await echo(`1.10 2 1234567890123456789 {a '42' 3 --types string,json,string,string,string`)).toEqual(
@@ -97,6 +97,11 @@ it('passes each argument as typed, or rejects it', async () => {
   );
   for (const word of ['{"id":1234567890123456789}', '["\\"",[-9007199254740993]]', '[1e999]'])
     expect(await echo(word)).toEqual(failed(2, 'too large for an exact number'));
+  for (const word of ['0.1234567890123456789', '[1e-999]'])
+    expect(await echo(word)).toEqual(failed(2, 'too precise for an exact number'));
+  expect(await echo('{"a":1,"a":2}')).toEqual(failed(2, 'twice'));
+  expect(await echo('['.repeat(30_000) + ']'.repeat(30_000))).toEqual(failed(2, 'is nested more than'));
+  expect(await echo('9'.repeat(100))).toEqual(failed(2, 'add --types string'));
   // cmd.exe turns '"42"' and '{"limit": 10}' into these.
   for (const words of [`'42'`, `'-1.10'`, `'{limit: 10}'`])
     expect(await echo(words)).toEqual(failed(2, 'single quotes'));
@@ -122,7 +127,10 @@ it('prints the values of structuredCodec', async () => {
   const run = await started(defineStateMachine({ initial: {}, commands: {}, queries, codec: structuredCodec() })());
   expect((await run('query values'))[1]).toContain('Map(1) { 1n => 1970-01-01T00:00:00.000Z }');
   expect(await run('query values --output json')).toEqual(
-    printed('{"result":[[["1","1970-01-01T00:00:00.000Z"]],["Infinity"],"/w=="]}'),
+    printed(
+      '{"result":[[["1","1970-01-01T00:00:00.000Z"]],["Infinity"],"/w=="],"$types":{"/result/0":"Map","/result/0/0/0":"bigint",' +
+        '"/result/0/0/1":"Date","/result/1":"Set","/result/1/0":"number","/result/2":"Uint8Array"}}',
+    ),
   );
   expect(await run('query cycle --output json')).toEqual(failed(1, 'circular'));
 });

@@ -98,11 +98,20 @@ it('skips no row if a page ends at a key with half a surrogate pair', async () =
 const rich = { tags: new Set(['a']), sizes: new Map([['s', 1n]]), at: new Date(0), bytes: Uint8Array.of(255), n: NaN };
 const plain = { tags: ['a'], sizes: [['s', '1']], at: '1970-01-01T00:00:00.000Z', bytes: '/w==', n: 'NaN' };
 
+const $types = {
+  '/row/at': 'Date',
+  '/row/bytes': 'Uint8Array',
+  '/row/n': 'number',
+  '/row/sizes': 'Map',
+  '/row/sizes/0/1': 'bigint',
+  '/row/tags': 'Set',
+};
+
 it('converts the values of structuredCodec alike on the server and in an export', async () => {
   const { node, run } = await startShop({ codec: structuredCodec() });
   await node.propose(['put', 'notes', 'k', rich], patient);
   for (const line of ['rows notes', 'rows notes --all'])
-    expect(linesOf(await run(line))).toEqual([{ table: 'notes', key: 'k', row: plain }]);
+    expect(linesOf(await run(line))).toEqual([{ table: 'notes', key: 'k', row: plain, $types }]);
 });
 
 it.each(['rows', 'commands'] as const)(
@@ -110,7 +119,7 @@ it.each(['rows', 'commands'] as const)(
   async (replicate) => {
     const { node, run } = await startShop({ replicate, codec: { encode: serialize, decode: deserialize } });
     await node.propose(['put', 'notes', 'k', rich], patient);
-    expect(linesOf(await run('rows notes'))).toEqual([{ table: 'notes', key: 'k', row: plain }]);
+    expect(linesOf(await run('rows notes'))).toEqual([{ table: 'notes', key: 'k', row: plain, $types }]);
     expect(await run('rows notes --all')).toEqual(failed(2, 'custom codec'));
   },
 );

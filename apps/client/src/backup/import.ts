@@ -1,11 +1,9 @@
-import { stat } from 'node:fs/promises';
 import { RaftError, TimeoutError } from '@raft/core';
-import { fileKindOf } from '@raft/core/internal';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/cli/internal';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
-import { chunksOf } from '../input/file.js';
+import { openInput, stopSoonAfter, writeTimeoutMs } from '../input/import.js';
 import { InputError } from '../input/text.js';
 import { exitCodeOf, exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { result } from '../output/result.js';
@@ -14,11 +12,6 @@ import { batchesOf } from './batches.js';
 import { Outcomes } from './outcomes.js';
 import type { Outcome } from './outcomes.js';
 import { EntryReader, IncompleteError } from './reader.js';
-
-/** Default write timeout, long enough for an import to survive an election. */
-const writeTimeoutMs = 60_000;
-/** How long an interrupt waits for the writes in flight. Aborting them immediately would leave their outcome unknown. */
-const interruptGraceMs = 1000;
 
 interface ImportContext {
   /** Ends the import after the writes in flight. */
@@ -35,12 +28,11 @@ export async function importStore(
   { interrupted, progress, note }: ImportContext,
 ): Promise<Result> {
   const signal = interrupted?.();
-  const input = await openInput(file, signal);
+  const input = await openInput('import', file, signal);
   const reader = new EntryReader(fromLine, options.encoding);
   const outcomes = new Outcomes();
-  const writes = new AbortController();
-  signal?.addEventListener('abort', () => void setTimeout(() => writes.abort(), interruptGraceMs).unref());
-  const callOptions = { timeoutMs: options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs, signal: writes.signal };
+  const timeoutMs = options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs;
+  const callOptions = { timeoutMs, signal: stopSoonAfter(signal) };
   let count = 0;
   const ticker = setInterval(() => progress?.(`${count} entries${input.share()}`), 1000);
   try {
@@ -107,45 +99,4 @@ function explain(error: unknown, { reader, outcomes, fromLine, isFile, isInterru
     return new TimeoutError(message, { cause: error, reason: error.reason ?? error.message });
   }
   return new RaftError(error.code, message, { cause: error, maybeDone });
-}
-
-interface Input {
-  readonly chunks: AsyncIterable<Uint8Array>;
-  /** Whether the input is a regular file, which a second run reads with the same lines. */
-  readonly isFile: boolean;
-  /** Returns how much of the file has been read, for display. */
-  share(): string;
-}
-
-async function openInput(file: string, signal: AbortSignal | undefined): Promise<Input> {
-  const isStdin = file === '-';
-  if (isStdin && process.stdin.isTTY) {
-    throw new UsageError('import needs input: pass a file name, or pipe an export to stdin');
-  }
-  // If this fails, so does the read, which reports the error.
-  const stats = isStdin ? undefined : await stat(file).catch(() => undefined);
-  const size = stats?.size ?? 0;
-  let read = 0;
-  async function* chunks(): AsyncGenerator<Uint8Array, void, void> {
-    for await (const chunk of chunksOf(file, isStdin ? 'stdin' : file, { signal })) {
-      if (read === 0) rejectOtherFormats(chunk);
-      read += chunk.length;
-      yield chunk;
-    }
-  }
-  return {
-    chunks: chunks(),
-    isFile: stats?.isFile() === true,
-    share: () => (size === 0 ? '' : `, ${Math.floor((100 * read) / size)} % of the file`),
-  };
-}
-
-function rejectOtherFormats(start: Uint8Array): void {
-  const kind = fileKindOf(start);
-  if (kind === undefined || kind === 'JSON') return;
-  throw new UsageError(
-    kind === 'backup'
-      ? 'cannot import a backup; start a new cluster from it with raft-server --restore-from'
-      : `the input is compressed with ${kind}; decompress it first`,
-  );
 }

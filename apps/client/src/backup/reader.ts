@@ -10,6 +10,9 @@ import type { Entry } from './record.js';
 const maxEntryLength = 16 * 1024 * 1024;
 const maxEntryTokens = 1000;
 
+/** An import stores only strings, and the ids in etcd's output have 64 bits. */
+const parseField = (first: Token): Parser<unknown> => parseValue(first, true);
+
 export interface Position {
   /** The line on which an entry begins. */
   readonly line: number;
@@ -132,7 +135,7 @@ export class EntryReader {
         isPage &&= isPageField(name);
         return isPage && token.text === '[' && (name === 'items' || name === 'kvs')
           ? this.#parseArray()
-          : parseValue(token);
+          : parseField(token);
       });
       this.#accept(fields, first.line);
     }
@@ -151,7 +154,7 @@ export class EntryReader {
     if (first.text !== '{') throw unexpected(first, 'an object');
     this.#isInArray = true;
     this.sharesLines ||= first.line === this.#last.line;
-    this.#accept(yield* parseObject((token) => parseValue(token)), first.line, true);
+    this.#accept(yield* parseObject(parseField), first.line, true);
   }
 
   #accept(fields: JsonObject, line: number, isItem = false): void {

@@ -1,4 +1,5 @@
 import { members, snapshot, status, transferLeader } from './administer.js';
+import { call, query } from './call.js';
 import { check } from './check.js';
 import { configure } from './configure.js';
 import type { CommandContext } from './context.js';
@@ -11,7 +12,6 @@ import type { Connection } from '../connection/connections.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { ServerRequest } from '../flags/request.js';
 import type { Result } from '../output/result.js';
-import { query } from './query.js';
 import { watch } from './watch.js';
 
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
@@ -55,6 +55,10 @@ export async function execute(
       return watch(request, client, options, context);
     case 'query':
       return query(request, app(), options);
+    case 'call':
+      return call(request, app(), options, context);
+    case 'call-lines':
+      return (await import('./call-lines.js')).callWithLines(request, app(), options, context);
     case 'tables':
       return (await import('../rows/index.js')).listTables(client, options);
     case 'rows':

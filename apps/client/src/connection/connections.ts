@@ -12,7 +12,7 @@ import { findCluster, localCandidates, withCertificates } from './local-clusters
 import { connectorFor } from './transports.js';
 import type { Cluster } from './transports.js';
 
-export type AppClient = Pick<Client<never, never, Uint8Array, Uint8Array | undefined>, 'read' | 'close'>;
+export type AppClient = Client<Uint8Array, Uint8Array | undefined, Uint8Array, Uint8Array | undefined>;
 
 export interface Connection {
   readonly client: KvClient;
@@ -74,17 +74,17 @@ export class Connections {
   /** Aborts in-flight calls immediately. The next command opens a new connection. */
   abort(): void {
     this.#current?.client.close();
+    this.#app?.close();
     this.#forget();
   }
 
   async close(): Promise<void> {
-    const client = this.#current?.client;
+    const clients = [this.#current?.client, this.#app];
     this.#forget();
-    await client?.[Symbol.asyncDispose]();
+    await Promise.all(clients.map(async (client) => client?.[Symbol.asyncDispose]()));
   }
 
   #forget(): void {
-    this.#app?.close();
     this.#app = undefined;
     this.#current?.stopReloading();
     this.#current = undefined;

@@ -1,5 +1,5 @@
-// An incremental JSON parser. JSON.parse needs the whole document in memory, builds any amount of nesting before the
-// caller can object, and silently drops all but the last of duplicate fields.
+// The JSON parser for all input. JSON.parse needs the whole document in memory, builds any amount of nesting before the
+// caller can object, silently drops all but the last of duplicate fields, and silently rounds numbers.
 import { excerpt } from '../encoding.js';
 import { InputError } from './text.js';
 
@@ -16,7 +16,8 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Longer than any number or literal that we accept. */
 const maxWordLength = 64;
-const maxDepth = 16;
+/** Fits any row of a table. */
+const maxDepth = 256;
 
 /** Splits text, which arrives in arbitrary pieces with `\n` line endings, into tokens. The caller bounds its length. */
 export class Tokenizer {
@@ -45,7 +46,7 @@ export class Tokenizer {
         else if (char === '"') state = finish(at + 1);
       } else if (state === 'escape') {
         state = 'string';
-      } else if (char === ' ' || char === '\t' || char === '\ufeff') {
+      } else if (char === ' ' || char === '\t' || char === '\r' || char === '\ufeff') {
         // Concatenated files have byte order marks between their values.
         if (state === 'word') state = finish(at);
       } else if ('{}[]:,"'.includes(char)) {
@@ -76,17 +77,45 @@ export function unexpected({ text }: Token, expected: string): InputError {
   return new InputError(`is not valid JSON: expected ${expected}, but ${found}`);
 }
 
-/** Parses the value that begins with `first`. */
-export function* parseValue(first: Token, depth = 0): Parser<unknown> {
+/** Parses a text that is exactly one value. Throws {@link InputError}. */
+export function parseJson(text: string): unknown {
+  const tokenizer = new Tokenizer();
+  const tokens = tokenizer.push(text).concat(tokenizer.end());
+  const parser = parseValue(tokens[0]!);
+  let [step, at] = [parser.next(), 1];
+  // The parser throws at the last token, which is empty.
+  while (step.done !== true) step = parser.next(tokens[at++]!);
+  if (tokens[at]!.text !== '') throw unexpected(tokens[at]!, 'nothing after the value');
+  return step.value;
+}
+
+/** Parses the value that begins with `first`. `mayRound` is for numbers that are never stored or sent. */
+export function* parseValue(first: Token, mayRound = false, depth = 0): Parser<unknown> {
   if (depth > maxDepth) throw new InputError(`is nested more than ${maxDepth} levels deep`);
-  if (first.text === '{') return yield* parseObject((token) => parseValue(token, depth + 1));
-  if (first.text !== '[') return scalarOf(first, 'a value');
+  if (first.text === '{') return yield* parseObject((token) => parseValue(token, mayRound, depth + 1));
+  if (first.text !== '[') {
+    const scalar = scalarOf(first, 'a value');
+    if (typeof scalar === 'number' && !mayRound) requireExact(first.text, scalar);
+    return scalar;
+  }
   const items: unknown[] = [];
   yield* parseList(']', function* (token) {
-    items.push(yield* parseValue(token, depth + 1));
+    items.push(yield* parseValue(token, mayRound, depth + 1));
   });
   return items;
 }
+
+/** A number is exact if it prints with the digits that were written, as 1.10 and 1e300 do. */
+function requireExact(text: string, value: number): void {
+  const printed = String(value);
+  if (printed === text || (Number.isFinite(value) && digitsOf(printed) === digitsOf(text))) return;
+  const problem = Math.abs(value) > Number.MAX_SAFE_INTEGER ? 'large' : 'precise';
+  throw new InputError(
+    `has ${text}, which is too ${problem} for an exact number and would become ${printed}; write it as a JSON string`,
+  );
+}
+
+const digitsOf = (number: string): string => number.replaceAll(/e.*|\D/gi, '').replaceAll(/^0+|0+$/g, '');
 
 /** Parses an object after its opening brace. */
 export function* parseObject(parseField: (first: Token, name: string) => Parser<unknown>): Parser<JsonObject> {

@@ -1,9 +1,10 @@
-import { RaftError } from '@raft/core';
+import { RaftError, TimeoutError } from '@raft/core';
 import { oneLine, OutputError, UsageError } from '@raft/cli/internal';
+import { toPlainJson } from '@raft/service/internal';
 
 export const exitCodes = {
   done: 0,
-  /** The request failed and definitely did not take effect. */
+  /** The request failed and definitely did not take effect, or the application's command rejected it. */
   failed: 1,
   /** The command line is invalid. */
   usage: 2,
@@ -40,6 +41,8 @@ export function exitCodeOf(error: unknown): number | undefined {
   if (error instanceof UsageError) return exitCodes.usage;
   if (error instanceof OutputError) return exitCodes.output;
   if (!(error instanceof RaftError)) return undefined;
+  // A rejection has `maybeDone`, because the command has run, but its outcome is known.
+  if (error.code === 'RAFT_COMMAND_REJECTED') return exitCodes.failed;
   if (error.code === 'RAFT_UNKNOWN_OUTCOME' || error.maybeDone) return exitCodes.unknown;
   if (error.code === 'RAFT_HISTORY_GONE') return exitCodes.historyGone;
   if (error.code === 'RAFT_LEASE_LOST') return exitCodes.lockLost;
@@ -64,10 +67,23 @@ export function exitCodeOfServers(results: readonly object[]): number {
   return results.some((one) => 'error' in one) ? exitCodes.failed : exitCodes.done;
 }
 
+const detailsOf = new WeakMap<Error, object>();
+
+/**
+ * Adds `details` to the JSON output of an error, and `context` to its message. That goes first, because the reason of a timeout is
+ * later replaced with a diagnosis.
+ */
+export function withContext(error: Error, context: string, details: object): Error {
+  detailsOf.set(error, { ...detailsOf.get(error), ...details });
+  if (error instanceof TimeoutError) Object.assign(error, { reason: error.reason ?? error.message });
+  error.message = `${context}: ${error.message}`;
+  return error;
+}
+
 /** Returns one line for stderr. */
 export function describeError(error: Error, exitCode: number, asJson: boolean): string {
   const message = oneLine(error.message);
   if (!asJson) return `raft-client: ${message}`;
   const code = error instanceof RaftError ? error.code : null;
-  return JSON.stringify({ error: { code, message, exitCode } });
+  return toPlainJson({ error: { code, message, exitCode, ...detailsOf.get(error) } });
 }

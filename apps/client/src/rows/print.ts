@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { toPlainJson } from '@raft/service/internal';
+import { toTypedJson } from '@raft/service/internal';
 import type { CommandContext } from '../commands/context.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { CsvTable } from './csv.js';
@@ -30,7 +30,7 @@ export async function printRows(
   const table = csv ? new CsvTable() : undefined;
   let [count, lines] = [0, ''];
   for await (const each of rows) {
-    if (table === undefined) lines += `${toPlainJson(each)}\n`;
+    if (table === undefined) lines += `${toTypedJson(each)}\n`;
     else table.add(each.key, each.row);
     if (lines.length >= chunkLength) {
       await stdout(lines);

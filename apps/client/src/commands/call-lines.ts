@@ -1,0 +1,99 @@
+import { RaftError } from '@raft/core';
+import { UsageError } from '@raft/cli/internal';
+import type { AppClient } from '../connection/connections.js';
+import type { CallLinesRequest } from '../flags/call-request.js';
+import type { CommonOptions } from '../flags/options.js';
+import { openInput, stopSoonAfter, writeTimeoutMs } from '../input/import.js';
+import { LineReader } from '../input/lines.js';
+import type { Batch } from '../input/lines.js';
+import { InputError } from '../input/text.js';
+import { exitCodeOf, exitCodes, NotDoneError, withContext } from '../output/exit-codes.js';
+import { result } from '../output/result.js';
+import type { Result } from '../output/result.js';
+import { describeResult, propose } from './call.js';
+import type { CommandContext } from './context.js';
+
+/** Sends one batch at a time, so that after a failure, the applied lines are a prefix of the input. */
+export async function callWithLines(
+  { name, args, file, batch: maxLines, skip }: CallLinesRequest,
+  app: AppClient,
+  options: CommonOptions,
+  { interrupted, progress, stdout, warn }: Pick<CommandContext, 'interrupted' | 'progress' | 'stdout' | 'warn'>,
+): Promise<Result> {
+  const signal = interrupted?.();
+  const input = await openInput('call --lines', file, signal);
+  const reader = new LineReader(skip, maxLines);
+  const timeoutMs = options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs;
+  const callOptions = { timeoutMs, signal: stopSoonAfter(signal) };
+  const state: Progress = { skip, lines: 0, pending: undefined };
+  let calls = 0;
+  let warnOnce = (text: string): void => {
+    warn(text);
+    warnOnce = () => {};
+  };
+  const ticker = setInterval(() => progress?.(`${state.lines} lines${input.share()}`), 1000);
+  try {
+    for await (const batch of reader.batches(input.chunks)) {
+      signal?.throwIfAborted();
+      state.pending = batch;
+      const response = await propose({ name, args: [...args, batch.values] }, app, callOptions);
+      state.pending = undefined;
+      state.skip = batch.lines.at(-1)!;
+      state.lines += batch.lines.length;
+      calls++;
+      const text = describeResult(response, options, warnOnce);
+      if (text !== undefined) await stdout(text);
+    }
+  } catch (error) {
+    throw explain(error, state, reader.line, signal?.aborted === true);
+  } finally {
+    clearInterval(ticker);
+  }
+  if (reader.isEmpty) throw new UsageError('the input is empty: the export that wrote it may have failed');
+  if (skip >= reader.line)
+    throw new UsageError(`--skip ${skip} is beyond the input, which has ${plural(reader.line - 1, 'line')}`);
+  const { lines } = state;
+  return result(options, `applied ${plural(lines, 'line')} in ${plural(calls, 'call')}\n`, { lines, calls });
+}
+
+interface Progress {
+  /** The `--skip` with which to continue. */
+  skip: number;
+  /** The number of lines that this run has applied. */
+  lines: number;
+  /** The batch whose call has not succeeded. */
+  pending: Batch | undefined;
+}
+
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Adds to an error where the import stopped, and how to continue. */
+function explain(failure: unknown, { skip, lines, pending }: Progress, line: number, isInterrupted: boolean): unknown {
+  let error = failure instanceof InputError ? new UsageError(`line ${line} ${failure.message}`) : failure;
+  const isUnknown = pending !== undefined && exitCodeOf(error) === exitCodes.unknown;
+  const wasCutShort = pending === undefined || (error instanceof RaftError && error.code === 'RAFT_ABORTED');
+  if (isInterrupted && wasCutShort && !isUnknown) error = new NotDoneError('interrupted', exitCodes.failed);
+  if (exitCodeOf(error) === undefined) return error;
+
+  const applied = `applied ${plural(lines, 'line')}`;
+  const advice = skip === 0 ? 'nothing was applied' : `${applied}; continue with --skip ${skip}`;
+  if (pending === undefined) return withContext(error as Error, `stopped (${advice})`, { skip });
+  const [first, last] = [pending.lines[0]!, pending.lines.at(-1)!];
+  const range = first === last ? `line ${first}` : `lines ${first}-${last}`;
+  if (isUnknown) {
+    const choice = `if that call was applied, continue with --skip ${last}, and otherwise with --skip ${skip}`;
+    return withContext(error as Error, `${range} in doubt (${applied} before; ${choice})`, {
+      skip,
+      inDoubt: { first, last },
+    });
+  }
+  return withContext(error as Error, `stopped at ${range}${linesOfKey(error, pending)} (${advice})`, { skip });
+}
+
+/** A constraint names the key of its row, which is usually the `key` of a line. */
+function linesOfKey(error: unknown, { values, lines }: Batch): string {
+  const keyOf = (value: unknown): unknown => (value as { key?: unknown } | null | undefined)?.key;
+  const key = keyOf((error as Error).cause);
+  const found = key === undefined || lines.length === 1 ? [] : lines.filter((_, at) => keyOf(values[at]) === key);
+  return found.length === 0 ? '' : `, with the key on line ${found.slice(0, 2).join(' and line ')}`;
+}
