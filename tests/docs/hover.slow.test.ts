@@ -10,7 +10,7 @@ import { joinCluster } from '@raft/embedded';
 import { connect } from '@raft/service';
 // The types of Node.js take seconds to load, and only this one matters here.
 declare global { interface URL { href: string } }
-const users = /*example*/table<{ age: number }>()./*example*/index('byAge', (user) => [user.age]);
+const users = /*example*/table<{ age: number }>()./*example*/index('byAge', (user) => [user.age])./*example*/unique('byId', (_, id) => [id]);
 const v1 = /*example*/defineTables({
   /*text*/version: 1,
   /*text*/tables: { users },
@@ -19,6 +19,8 @@ const v1 = /*example*/defineTables({
       db.users./*example*/get(id);
       db.users./*example*/set(id, { age: this./*text*/now });
       db.users./*example*/delete(id);
+      db.users./*example*/insert(id, { age: db.users./*example*/count() + db.users./*example*/all().length });
+      db.users./*text*/find('byId', id);
     },
   },
   /*text*/queries: { all: (db) => db.users./*example*/list({ /*text*/index: 'byAge', /*text*/through: null, /*text*/limit: 1 })./*text*/items },

@@ -45,10 +45,10 @@ test.each<[string, (db: Db) => unknown]>([
     (db) => (db.a.set('y', { n: 0 }), db.a.list({ index: 'n', after: db.a.list({ limit: 1 }).next, limit: 1 })),
   ],
   ['more than 100000 rows', (db) => times(100_000, (n) => db.b.get(`${n}`))],
-  [
-    'cannot call list this often',
-    (db) => times(2001, (n) => (db.a.set(`${n}`, { n }), db.a.list({ index: 'n', limit: 1 }))),
-  ],
+  ['unknown option limit: all takes', (db) => db.a.all({ limit: 1 } as never)],
+  ['invalid range of count', (db) => db.a.count('n' as never)],
+  ['the table a has no unique index n', (db) => db.a.find('n', 1)],
+  ['cannot insert a["x"]: the key already exists', (db) => db.a.insert('x', { n: 2 })],
 ])('a command changes nothing if it fails with: %s', async (message, mistake) => {
   await start();
   const before = await read((db) => [db.a.list({ index: 'n', limit: 9 }), db.b.list({ limit: 9 })]);
@@ -57,6 +57,16 @@ test.each<[string, (db: Db) => unknown]>([
     message: expect.stringContaining(message),
   });
   expect(await read((db) => [db.a.list({ index: 'n', limit: 9 }), db.b.list({ limit: 9 })])).toEqual(before);
+});
+
+test('a logged command is rejected after as many rechecks as in every release', async () => {
+  await start({ replicate: 'commands' });
+  const loop = (length: number) => (db: Db) =>
+    void times(length, (n) => (db.a.set(`${n}`, { n }), db.a.list({ index: 'n', limit: 1 })));
+  await expect(write(loop(2001))).rejects.toThrow(
+    'a command cannot call list this often: each call rechecks rows that the command has used, up to 2000000 in total; split the work into several commands',
+  );
+  expect(await read((db) => db.a.count())).toBe(1);
 });
 
 test('no code can reach a stored row', async () => {

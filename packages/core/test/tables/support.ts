@@ -3,7 +3,8 @@ import type { IndexValue, TableWriter } from '../../src/index.js';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- these tests also store what the types would reject.
 export type Row = any;
-export type Db = Record<'a' | 'ab' | 'b', TableWriter<Row, Record<string, IndexValue>>>;
+type Indexes = Record<string, IndexValue>;
+export type Db = Record<'a' | 'ab' | 'b', TableWriter<Row, Indexes, Indexes>>;
 
 type Code = (db: Db) => unknown;
 

@@ -4,7 +4,7 @@ import type { Item, KeptIndexes, Store } from '../model.js';
 import { pacer } from '../../util/pacer.js';
 import type { Chain } from './chain.js';
 import { rehearse } from './migration.js';
-import type { PositionsListener } from './migration.js';
+import type { RowListener } from './migration.js';
 
 /** Beyond this many rows, building the indexes again is no slower than correcting them. */
 const MAX_UNCHECKED_ROWS = 1_000_000;
@@ -44,10 +44,10 @@ export class IndexComparison {
   }
 
   /** Returns the function that compares a stored row's positions with those after its migration. */
-  listenerFor({ key: id, state }: Item): PositionsListener | undefined {
+  listenerFor({ key: id, state }: Item): RowListener | undefined {
     if (!this.#covers(id)) return undefined;
     const [first, last] = [this.#chain[0]!.schema!, this.#chain.at(-1)!.schema!];
-    return (positions) => {
+    return ({ positions }) => {
       for (const index of first.tableOf(id)!.indexes) {
         if (!this.#paths.has(index.path)) continue;
         const at = last.tableOf(id)!.indexes.findIndex(({ path }) => path === index.path);

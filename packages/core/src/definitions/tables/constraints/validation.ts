@@ -1,0 +1,144 @@
+import type { RaftError } from '../../../errors.js';
+import { childrenOf, isObject, withContents } from '../../../serializer/objects.js';
+import type { SchemaIssue } from '../../../standard-schema.js';
+import { isThenable, onRejection } from '../../../util/callbacks.js';
+import { isBytes, isCollection, isError, isInstance } from '../../../util/realms.js';
+import { nameOf } from '../../keyed/row-ids.js';
+import { equals } from '../compare.js';
+import type { RowFormat } from '../rows.js';
+import type { Validator } from '../schema.js';
+import { redact } from './redact.js';
+import { violation } from './violation.js';
+
+/** Unlike the message of a `SchemaIssue`, this one quotes no value. */
+interface Problem {
+  readonly message: string;
+  readonly path: readonly string[];
+}
+
+const leniently = { dropsUndefined: false, ifUnknown: true };
+const CONVERTED: Problem = {
+  message: 'the schema would convert this value or fill it in, but it can only check rows; store the result of parsing',
+  path: [],
+};
+
+/** Throws unless the schema accepts a row that a command has changed. */
+export function checkRow(
+  rows: RowFormat,
+  validator: Validator,
+  id: string,
+  row: object,
+  stored: object | undefined,
+): void {
+  const error = validateRow(rows, validator, id, row, stored);
+  if (error === undefined) return;
+  // With a custom codec, a row with a class instance counts as changed even if the command has only read it.
+  if (stored === undefined || !equals(rows.encode(stored), rows.encode(row), leniently)) throw error;
+}
+
+/**
+ * Returns an error unless the schema accepts the row as it is. The schema's output is compared, but never stored. It may lack a
+ * property that `origin` has too, because another release may know that property.
+ */
+export function validateRow(
+  rows: RowFormat,
+  validator: Validator,
+  id: string,
+  row: object,
+  origin: unknown,
+): RaftError | undefined {
+  const problem = findProblem(validator, row, rows.copy(row), origin);
+  if (problem === undefined) return undefined;
+  const { message, path } = problem;
+  const field = path.length > 0 ? `${path.join('.')}: ` : '';
+  return violation('RAFT_INVALID_ROW', id, `invalid row ${nameOf(id)}: ${field}${message}`, { path: [...path] });
+}
+
+function findProblem(validator: Validator, row: object, copy: object, origin: unknown): Problem | undefined {
+  let result;
+  try {
+    result = validator.validate(copy);
+  } catch (error) {
+    // The message may quote any part of a value, as those of `JSON.parse` do.
+    return {
+      message: `a check of the schema threw ${isError(error) ? `an error (${error.name})` : 'a value'}`,
+      path: [],
+    };
+  }
+  if (isThenable(result)) {
+    onRejection(result, () => 'the caller gets the problem below');
+    // zod returns a promise in both cases.
+    return { message: 'a check of the schema threw an error, or is asynchronous', path: [] };
+  }
+  return result.issues ? problemOf(result.issues[0], row) : findChange(row, result.value, origin);
+}
+
+function problemOf(issue: SchemaIssue | undefined, row: object): Problem {
+  const path = Array.from(issue?.path ?? [], (step) => String(isObject(step) ? step.key : step));
+  return { message: (issue && redact(issue, path, row)) ?? 'the schema rejects this value', path };
+}
+
+const classOf = (value: object): unknown => Object.getPrototypeOf(value) ?? Object.prototype;
+
+/** Finds what the schema has added, changed or dropped. */
+function findChange(input: unknown, output: unknown, origin: unknown): Problem | undefined {
+  if (Object.is(input, output)) return undefined;
+  if (!isObject(input) || !isObject(output)) return CONVERTED;
+  const type = classOf(input);
+  if (type !== classOf(output)) return CONVERTED;
+  if (Array.isArray(input)) return findChangedElement(input, output as unknown[], origin);
+  if (type !== Object.prototype) {
+    if (isInstance(input, Date) || isBytes(input)) return equals(input, output, leniently) ? undefined : CONVERTED;
+    if (isCollection(input)) {
+      const problem = findChangedElement(childrenOf(input), childrenOf(output), origin);
+      return problem && { ...problem, path: [] };
+    }
+  }
+  let kept = 0;
+  for (const key of Object.keys(output)) {
+    const isKept = Object.hasOwn(input, key);
+    const problem = findChange(isKept ? input[key as never] : undefined, output[key as never], origin);
+    if (problem !== undefined) return within(key, problem);
+    if (isKept) kept++;
+  }
+  const keys = Object.keys(input);
+  if (kept === keys.length) return undefined;
+  const unknown = keys.find((key) => !Object.hasOwn(output, key) && isNew(key, input[key as never], origin));
+  if (unknown === undefined) return undefined;
+  return { message: 'the schema does not have this property; add it there, or leave it out', path: [unknown] };
+}
+
+function findChangedElement(
+  input: readonly unknown[],
+  output: readonly unknown[],
+  origin: unknown,
+): Problem | undefined {
+  if (input.length !== output.length) return CONVERTED;
+  for (let at = 0; at < input.length; at++) {
+    const problem = findChange(input[at], output[at], origin);
+    if (problem !== undefined) return within(String(at), problem);
+  }
+  return undefined;
+}
+
+const within = (key: string, { message, path }: Problem): Problem => ({ message, path: [key, ...path] });
+
+/** The values of each property name, at any depth. A `split` checks many rows against one origin. */
+const knownProperties = new WeakMap<object, Map<string, Set<unknown>>>();
+
+/** Compares by name and not by path, because the command may have moved an element of an array. */
+function isNew(key: string, value: unknown, origin: unknown): boolean {
+  if (value === undefined) return false;
+  const values = isObject(origin) ? knownProperties.getOrInsertComputed(origin, propertiesOf).get(key) : undefined;
+  if (values === undefined) return true;
+  return isObject(value) ? !values.values().some((each) => equals(each, value, leniently)) : !values.has(value);
+}
+
+function propertiesOf(origin: object): Map<string, Set<unknown>> {
+  const properties = new Map<string, Set<unknown>>();
+  for (const object of withContents([origin])) {
+    if (Array.isArray(object) || isBytes(object)) continue;
+    for (const [key, value] of Object.entries(object)) properties.getOrInsertComputed(key, () => new Set()).add(value);
+  }
+  return properties;
+}
