@@ -1,11 +1,11 @@
-import { defineStateMachine, defineTables, startNode, table } from '@raft/core';
+import { defineStateMachine, defineTables, startNode, structuredCodec, table } from '@raft/core';
 import type { Page, StateMachine } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../../tests/support/stall-free-clock.js';
 import { browse } from '../../src/server/rows-route.js';
-import type { RowsQuery } from '../../src/wire/rows.js';
+import { rangeOfKey, type RowsQuery } from '../../src/wire/rows.js';
 
 skipStalls();
 
@@ -53,6 +53,33 @@ it('refuses a row that a response might not hold', async () => {
   const { node, fill } = await start(notesOf(['notes'], 'commands'));
   await fill('notes', 1, 16 * 2 ** 20);
   await expect(browse(node, { table: 'notes' }, patient)).rejects.toThrow('the row "0" is larger than 16 MiB');
+});
+
+it('refuses a small row whose shared objects make its JSON too large, without expanding it', async () => {
+  const { node, fill } = await start(
+    defineTables({
+      version: 1,
+      codec: structuredCodec(),
+      tables: { trees: table<object>() },
+      commands: {
+        fill(db, key: string, levels: number) {
+          let tree: object = { leaf: true };
+          for (let level = 0; level < levels; level++) tree = level % 2 === 0 ? { a: tree, b: tree } : [tree, tree];
+          db.trees.set(key, { trees: new Map([[1, tree]]) });
+        },
+      },
+      queries: {},
+    }),
+  );
+  const read = (key: string) => browse(node, { table: 'trees', ...rangeOfKey(key) }, patient);
+  await fill('small', 2);
+  await fill('large', 21);
+  expect((await read('small')).match(/leaf/g)).toHaveLength(4);
+
+  const stringify = vi.spyOn(JSON, 'stringify');
+  onTestFinished(() => stringify.mockRestore());
+  await expect(read('large')).rejects.toThrow('the row "large" is larger than 16 MiB');
+  expect(stringify.mock.calls.filter(([value]) => Object(value).key === 'large').length).toBe(0);
 });
 
 it.each([
