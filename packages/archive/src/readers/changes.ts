@@ -3,7 +3,7 @@ import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
 import { openArchive } from '../files/catalog.js';
 import { checkTables } from './check-tables.js';
 import { Feed } from './feed.js';
-import { checkPoint, type Point } from './points.js';
+import { toPoint, type Point } from './points.js';
 import { type AnyRows, Selection, type SelectionOptions } from './selection.js';
 
 /** A change of one row. `before` is absent for a new row, and `after` for a deleted one. Check `table` to narrow their type. */
@@ -56,9 +56,9 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
   /** Continues after the event with this cursor, which must be from the same `tables` and `key`. */
   readonly after?: string | undefined;
   /** Starts at this point, unless `after` is set. Without either, the feed starts with the rows of the oldest backup. */
-  readonly since?: Point | undefined;
+  readonly since?: Point | string | undefined;
   /** Ends after this point. A `gap` that crosses it is included. Without `follow`, the archive must reach it. */
-  readonly until?: Point | undefined;
+  readonly until?: Point | string | undefined;
   /** Waits for more changes at the end of the archive. Default: false. */
   readonly follow?: boolean | undefined;
   /** Ends the iteration without an error. */
@@ -97,13 +97,15 @@ export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & str
   ]);
   checkOptional('after', options.after, 'string');
   checkOptional('follow', options.follow, 'boolean');
-  checkPoint('since', options.since);
-  checkPoint('until', options.until);
+  const points = { since: toPoint('since', options.since), until: toPoint('until', options.until) };
   const selection = new Selection(options);
   const catalog = await openArchive(directory);
   if (options.after === undefined) await checkTables(catalog, selection);
   try {
-    yield* new Feed(catalog, selection, options).run() as AsyncGenerator<ChangeEvent<Rows, Name>, void>;
+    yield* new Feed(catalog, selection, { ...options, ...points }).run() as AsyncGenerator<
+      ChangeEvent<Rows, Name>,
+      void
+    >;
   } catch (error) {
     if (options.signal?.aborted !== true || !(error instanceof AbortedError)) throw error;
   }

@@ -1,15 +1,19 @@
 import { InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
 import type { Catalog, Range } from '../files/catalog.js';
 import type { Position } from '../files/format.js';
+import { parsePoint } from './parse-point.js';
 
 /** A time by the cluster's clock, or a log index. */
 export type Point = Date | LogIndex;
 
-export function checkPoint(name: string, point: unknown): void {
+/** Checks an option, and parses it if it is text. */
+export function toPoint(name: string, point: Point | string | undefined): Point | undefined {
+  if (typeof point === 'string') return parsePoint(point, name);
   const isValid =
     point instanceof Date ? !Number.isNaN(point.getTime()) : Number.isSafeInteger(point) && Number(point) >= 0;
   if (point !== undefined && !isValid)
-    throw new InvalidArgumentError(`invalid ${name}: must be a valid Date, or a log index as a number`);
+    throw new InvalidArgumentError(`invalid ${name}: must be a valid Date, a time as text, or a log index as a number`);
+  return point;
 }
 
 /** Positive if `position` is after `point`, and negative if it is before it. */

@@ -6,7 +6,7 @@ import { type BackupVisitor, readBackup } from '../files/backup-file.js';
 import { openArchive } from '../files/catalog.js';
 import { checkTables } from './check-tables.js';
 import { throwIfAborted } from './load.js';
-import { checkPoint } from './points.js';
+import { toPoint } from './points.js';
 import { replay, type ReplayOptions } from './replay.js';
 import { Rows } from './rows.js';
 import { type AnyRows, Selection, type SelectionOptions } from './selection.js';
@@ -34,10 +34,12 @@ export async function* readRows<Of = AnyRows, Name extends keyof Of & string = k
     throw new InvalidArgumentError('source must be the path of an archive or a backup, or a client');
   checkOptions('readRows', options, ['stateMachine', 'tables', 'key', 'at', 'signal', 'onProgress']);
   checkOptional('onProgress', options.onProgress, 'function');
-  checkPoint('at', options.at);
+  const at = toPoint('at', options.at);
   const selection = new Selection(options);
   const isArchive = typeof source === 'string' && (await stat(source)).isDirectory();
-  const rows = await (isArchive ? fromArchive(source, selection, options) : fromBackup(source, selection, options));
+  const rows = await (isArchive
+    ? fromArchive(source, selection, { ...options, at })
+    : fromBackup(source, selection, options));
   for (const id of rows.ids()) {
     throwIfAborted(options.signal);
     yield { table: tableOf(id), key: keyOf(id), row: rows.get(id) } as TableRow<Of, Name>;

@@ -2,14 +2,14 @@ import { type Catalog, type Range, sizeOf } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import { type Backup, listNumbers, pathOf, type Position } from '../files/format.js';
 import { loadRows, throwIfAborted } from './load.js';
-import { compare, noRowsAt, type Point, rangeAt } from './points.js';
+import { compare, noRowsAt, type Point, rangeAt, toPoint } from './points.js';
 import type { Rows } from './rows.js';
 import type { Selection } from './selection.js';
 import { readSteps } from './steps.js';
 
 export interface ReplayOptions {
   /** Includes the calls up to this point. Default: the end of the archive. */
-  readonly at?: Point | undefined;
+  readonly at?: Point | string | undefined;
   /** Makes the read reject with `RAFT_ABORTED`. */
   readonly signal?: AbortSignal | undefined;
   /** Reports the bytes that have been read. For a point before the end of an archive, `totalBytes` is an upper limit. */
@@ -30,7 +30,8 @@ export async function replay(
   options: ReplayOptions,
   keepsStore: boolean,
 ): Promise<Replayed> {
-  const { at, onProgress, signal } = options;
+  const { onProgress, signal } = options;
+  const at = toPoint('at', options.at);
   const range = at === undefined ? catalog.ranges.findLast(({ isOpen }) => isOpen) : rangeAt(catalog, at);
   if (range === undefined) throw noRowsAt(catalog, at);
   let cause: Error | undefined;

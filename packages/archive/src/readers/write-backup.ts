@@ -14,7 +14,7 @@ import { writeSnapshot } from '@raft/service/internal';
 import { saveBackup } from '@raft/storage-common';
 import { openArchive } from '../files/catalog.js';
 import { throwIfAborted } from './load.js';
-import { checkPoint } from './points.js';
+import { toPoint } from './points.js';
 import { replay, type Replayed, type ReplayOptions } from './replay.js';
 import { Selection, type SelectionOptions } from './selection.js';
 
@@ -53,9 +53,9 @@ export async function writeBackup(
   checkOptional('acceptOlderKeys', options.acceptOlderKeys, 'boolean');
   checkOptional('onProgress', options.onProgress, 'function');
   checkOptional('logger', options.logger, 'function');
-  checkPoint('at', options.at);
+  const at = toPoint('at', options.at);
   const selection = new Selection({ stateMachine: options.stateMachine });
-  const replayed = await replay(await openArchive(directory), selection, options, true);
+  const replayed = await replay(await openArchive(directory), selection, { ...options, at }, true);
   const { backup, index, store, time } = replayed;
   if (store.length > 0 && index > backup.index && options.acceptOlderKeys !== true)
     throw new InvalidArgumentError(
