@@ -1,11 +1,51 @@
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { escapedOutputTo } from '@raft/cli/internal';
 import { expect, it } from 'vitest';
 import { CsvTable } from '../src/rows/csv.js';
 
-function csv(rows: Iterable<readonly [key: string, row: unknown]>): string[] {
+type Rows = Iterable<readonly [key: string, row: unknown]>;
+
+function fileOf(rows: Rows): string {
   const table = new CsvTable();
   for (const [key, row] of rows) table.add(key, row);
-  return [...table.chunks()].join('').split('\n').slice(0, -1);
+  return [...table.chunks()].join('');
 }
+
+const csv = (rows: Rows): string[] => fileOf(rows).slice(1).split('\n').slice(0, -1);
+
+/** Splits a file as Excel does: a quote counts only at the start of a cell. */
+function cellsOf(file: string, separator: string): string[] {
+  const cell = new RegExp(`(?:"((?:[^"]|"")*)")?([^${separator}\\r\\n]*)(?:${separator}|\\r?\\n|\\r)`, 'g');
+  return Array.from(file.slice(1).matchAll(cell), ([, quoted = '', rest]) => quoted.replaceAll('""', '"') + rest);
+}
+
+it('reaches a pipe with its byte order mark and its line breaks', async () => {
+  const [table, pipe] = [new CsvTable(), new PassThrough()];
+  table.add('é\r\n', {});
+  for (const chunk of table.chunks()) await escapedOutputTo(pipe).write(chunk);
+  expect(String(await buffer(pipe.end()))).toBe('\ufeff"key"\n"é\r\n"\n');
+});
+
+it.each([
+  '-12.50',
+  '-12,50',
+  '-1,234.50',
+  '-.5',
+  '-1e-7',
+  '1 Main St\r\nSpringfield',
+  'a; b\n\nc-d',
+  'ada@example.com',
+])('leaves %j unchanged', (text) => {
+  expect(cellsOf(fileOf([[text, { text }]]), ',')).toEqual(['key', 'text', text, text]);
+});
+
+it.each([',', ';', '\t'])('has no formula if the separator is %j', (separator) => {
+  const parts = ['', 'a', ';', ',', '\t', '\n', '\r\n', '\r', '"', ' ', '=f()', '-1+f()', '@f()', '+f()'];
+  const texts = parts.flatMap((a) => parts.flatMap((b) => parts.map((c) => a + b + c)));
+  const files = texts.map((text) => fileOf([[text, { [text]: text, nested: [text] }]]));
+  expect(files.flatMap((file) => cellsOf(file, separator)).filter((cell) => /^\s*[=+\-@]/.test(cell))).toEqual([]);
+});
 
 it('has a column for each field, also if only the last row has it', () => {
   const many = Array.from({ length: 10_000 }, (_, n) => [`k${n}`, { n }] as const);

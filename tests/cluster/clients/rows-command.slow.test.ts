@@ -44,7 +44,7 @@ describe.each([
       '',
     ]);
     expect((await run('rows users --index byCity --match ["oslo",-3] --csv')).stdout).toBe(
-      '"key","city","age"\n"u1003","oslo",-3\n',
+      '\ufeff"key","city","age"\n"u1003","oslo",-3\n',
     );
     expect(await run('rows user')).toEqual(failed(2, 'no such table; the tables are users, notes'));
     expect(await run('rows constructor')).toEqual(failed(2, 'no such table'));

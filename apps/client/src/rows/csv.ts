@@ -7,6 +7,14 @@ const chunkLength = 65_536;
 /** Ends a buffered line. No cell contains it, because control characters are escaped. */
 const lineEnd = '\0';
 
+/**
+ * A spreadsheet evaluates a formula even in quotes, unless an apostrophe precedes it. If its separator is a semicolon or a tab, it also
+ * ignores the quotes after the first column, so a cell can start inside a text, after that separator or a line break.
+ */
+const beforeFormula = /(?<=^|[;\t\n])(?=["[\s--[\t\n]]]*[=+\-@\uff1d\uff0b\uff0d\uff20])|^(?=[\t\r\n])/gv;
+/** Amounts are often stored as strings, and an apostrophe would leave them out of a sum. */
+const negativeNumber = /^-[\d.,]*\d(?:e[+-]?\d+)?$/i;
+
 /** Identifies the column of a row that has no fields, such as an array or a `Set`. */
 const wholeRow: unique symbol = Symbol('row');
 
@@ -33,12 +41,13 @@ export class CsvTable {
     this.#lines += [key, ...Array.from(this.#columns, (name) => fields.get(name))].map(cellOf).join() + lineEnd;
   }
 
-  /** Yields the header and all lines. */
-  *chunks(): Generator<string, void> {
+  /** Yields the header and all lines. They are bytes, because stdout would escape the CR LF in a text. */
+  *chunks(): Generator<Buffer, void> {
     this.#endChunk();
-    yield `${this.#header().join()}\n`;
+    // Without the byte order mark, Excel reads the file in a legacy code page.
+    yield Buffer.from(`\ufeff${this.#header().join()}\n`);
     for (const { lines, width } of this.#chunks)
-      yield lines.toString().replaceAll(lineEnd, `${','.repeat(this.#columns.size - width)}\n`);
+      yield Buffer.from(lines.toString().replaceAll(lineEnd, `${','.repeat(this.#columns.size - width)}\n`));
   }
 
   #endChunk(): void {
@@ -63,13 +72,8 @@ export class CsvTable {
 function cellOf(value: unknown): string {
   if (value === undefined || value === null) return '';
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  const text = escapeControls(typeof value === 'string' ? value : JSON.stringify(value), '\n\t')
-    // UTF-8 cannot hold half a surrogate pair, so two keys would become the same.
-    .replaceAll(/\p{Cs}/gu, (half) => JSON.stringify(half).slice(1, -1));
-  return `"${isFormula(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
-}
-
-/** A spreadsheet evaluates such a cell even in quotes, unless an apostrophe precedes it. A negative bigint is only a number. */
-function isFormula(text: string): boolean {
-  return /^\s*[=+\-@\uff1d\uff0b\uff0d\uff20]|^[\t\n]/.test(text) && !/^-\d+$/.test(text);
+  const text = escapeControls(typeof value === 'string' ? value : JSON.stringify(value), '\r\n\t')
+    // A lone carriage return hides text in a terminal. UTF-8 cannot hold half a surrogate pair, so two keys would become the same.
+    .replaceAll(/\r(?!\n)|\p{Cs}/gu, (character) => JSON.stringify(character).slice(1, -1));
+  return `"${(negativeNumber.test(text) ? text : text.replaceAll(beforeFormula, "'")).replaceAll('"', '""')}"`;
 }
