@@ -112,9 +112,9 @@ recipe('the Kubernetes archiver starts, and becomes ready', async (network) => {
   const shared = await variablesOf(template.spec.containers[0], archiver);
   await runEverywhere(pods, code, { ...shared, RAFT_TOKEN: variables['RAFT_TOKEN']! });
 
-  const { command, readinessProbe } = container as unknown as Record<'command', string[]> &
+  const { args, command, readinessProbe } = container as unknown as Record<'args' | 'command', string[]> &
     Record<'readinessProbe', { exec: { command: string[] } }>;
-  archiver.start(edit(command.join(' '), '$(ACTION)', variables['ACTION']!), variables);
+  archiver.start(edit([...command, ...args].join(' '), '$(ACCEPT)', variables['ACCEPT']!), variables);
   await vi.waitFor(() => archiver.run(readinessProbe.exec.command.join(' '), variables), polling);
 });
 

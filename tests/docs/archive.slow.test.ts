@@ -68,8 +68,8 @@ async function startShop() {
     await servers[at]!.ended;
   }
   const unused = new Set(
-    [...blocksOf(page), blocksOf('docs/operations/erasing-data.md').at(-1)!].flatMap(({ language, text }) =>
-      language === 'sh' ? text.trim().split('\n') : [],
+    [...blocksOf(page), blocksOf('docs/operations/erasing-data.md').at(-1)!].flatMap(({ file, language, text }) =>
+      language === 'sh' && !file ? text.trim().split('\n') : [],
     ),
   );
   const lines = [...unused];

@@ -93,8 +93,11 @@ it('the archiver runs alone on its own volume, and connects to the StatefulSet w
   expect(archiver.template.spec.volumes).toEqual([{ name, persistentVolumeClaim: { claimName } }]);
   const command = (action: string) => ['node_modules/.bin/raft-client', 'archive', action, `${mountPath}/archive`];
   expect(container).toMatchObject({
-    command: command('$(ACTION)'),
+    command: command('run'),
+    // Kubernetes repeats the command, so it must not accept whichever cluster responds. Consumers may have another uid.
+    args: expect.arrayContaining(['--accept=$(ACCEPT)', '--group-readable']),
     readinessProbe: { exec: { command: command('status') } },
   });
-  expect(valueOf(container, 'ACTION')).toBe('run');
+  expect(valueOf(container, 'ACCEPT')).toBe('none');
+  expect(archiver.template.spec).toHaveProperty('securityContext.fsGroup');
 });

@@ -1,11 +1,11 @@
 import { createReadStream, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { archive, archiveStatus, readChanges, readRows, writeBackup } from '@raft/archive';
-import { startNode } from '@raft/core';
+import { startNode, systemClock } from '@raft/core';
 import { connect, nodeService } from '@raft/service';
 import { fileStorage } from '@raft/storage-file';
 import { memoryNetwork } from '@raft/transport-memory';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { unpack } from './directories.mjs';
@@ -13,6 +13,7 @@ import { library, recordingOf, releasesWith, thisCheckout } from './recordings.j
 import { archivedShops, recordArchive } from './release-archive.mjs';
 import type { ArchiveRecording } from './release-archive.mjs';
 
+const DAY_MS = 86_400_000;
 const { centsShop } = archivedShops(library.core);
 
 const unpacked = (files: Record<string, string>): string => unpack(files, temporaryDirectory());
@@ -33,6 +34,7 @@ async function start(directory: string, backup?: string) {
     service: nodeService,
     stateMachine: centsShop,
     heartbeatIntervalMs: 25,
+    clock: { ...systemClock(), wallNow: () => Date.now() },
     electionTimeoutMs: { min: 50, max: 60 },
     restoreFrom: backup === undefined ? undefined : () => createReadStream(backup),
   });
@@ -92,5 +94,20 @@ describe.each(archives)('the archive of %s', (_source, recording) => {
       { cause: 'call', changes: [{ before: { price: 250 }, after: { price: 300 } }] },
       { cause: 'checkpoint' },
     ]);
+  });
+
+  test('loses nothing until it gets a retention, and refuses one that is shorter than its own', async () => {
+    const directory = unpacked(recording.archive);
+    const client = await start(unpacked(recording.data));
+    vi.useFakeTimers({ toFake: ['Date'], now: events.at(-1)!.time + 30 * DAY_MS, shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const logger = vi.fn();
+    await client.propose(['reprice', 'a', 300]);
+    await archive(client, directory, { once: true, logger });
+    expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('--keep'), { event: 'archive_retention' });
+    await expect(archive(client, directory, { once: true, keepMs: 7 * DAY_MS })).rejects.toThrow('cannot shorten');
+    await archive(client, directory, { once: true, keepMs: 90 * DAY_MS });
+    expect((await archiveStatus(directory)).keepMs).toBe(90 * DAY_MS);
+    expect((await collect(readChanges(directory, { since: 0 }))).slice(0, events.length)).toEqual(events);
   });
 });

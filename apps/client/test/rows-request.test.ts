@@ -15,6 +15,10 @@ it.each([
   ['rows users --archive a --at index:1799174009590004', { at: 1_799_174_009_590_004 }],
   ['rows users --archive a --at index:7 --csv', { command: 'saved-rows', path: 'a', at: 7, csv: true }],
   ['rows --archive a --at 2028-02-29T00:30+02:00', { at: new Date('2028-02-28T22:30:00Z') }],
+  [
+    'archive run a --keep 1d --delete-older --verify-every 2h --group-readable --accept=1-x',
+    { deleteOlder: true, verifyEveryMs: 7_200_000, groupReadable: true, accept: '1-x' },
+  ],
   ['archive run a --keep 0 --backup-every 1h30m', { keepMs: 0, backupEveryMs: 5_400_000, once: false }],
   ['archive status a', { command: 'archive-status', maxLagMs: 60_000 }],
   ['archive changes a users ada --until 2027-01-04T13:00:00.5Z', { key: 'ada', until: new Date(1_799_067_600_500) }],

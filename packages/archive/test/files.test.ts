@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from '@raft/core/internal';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { failWith, replaceCall } from '../../../tests/support/file-faults.js';
 import { archive, archiveStatus, readChanges } from '../src/index.js';
 import { archivedWorld, collect, DAY_MS, describeEvent, flipBit, gone, invalid, pricesOf, World } from './support.js';
@@ -51,6 +51,17 @@ describe('the directory', () => {
     expect(statSync(world.directory).mode & 0o777).toBe(0o700);
     for (const file of [...world.files('log'), ...world.files('backup')])
       expect(statSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  test.skipIf(process.platform === 'win32')('stays readable by its group once that is requested', async () => {
+    const umask = process.umask(0o077);
+    onTestFinished(() => void process.umask(umask));
+    const world = await archivedWorld();
+    await world.sync({ groupReadable: true });
+    await world.backUp();
+    expect(statSync(world.directory).mode & 0o777).toBe(0o750);
+    for (const file of [...world.files('log'), ...world.files('backup')])
+      expect(statSync(file).mode & 0o777).toBe(0o640);
   });
 
   test('is only added to, even after a torn write', async () => {

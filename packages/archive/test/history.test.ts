@@ -1,5 +1,6 @@
 import { createReadStream, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { rowLogStarts } from '@raft/service/internal';
 import { describe, expect, test } from 'vitest';
 import { acceptCluster, archiveStatus, writeBackup } from '../src/index.js';
 import { archivedWorld, changed, flipBit, intercept, invalid, World } from './support.js';
@@ -119,6 +120,50 @@ describe('another history', () => {
     await world.sync({ backupEveryMs: 0 }, client);
     expect(await world.prices()).toEqual({ a: 1, kept: 4 });
     expect(await world.feed()).toEqual(['initial a:->1', 'call kept:->3', 'call kept:3>4', 'checkpoint']);
+  });
+});
+
+describe('the option accept', () => {
+  const changeOf = async (world: World, accept?: string): Promise<string> => {
+    const error = await world.sync({ accept }).then(() => expect.unreachable('the change was accepted'), String);
+    return /--accept (\S+)$/.exec(error)![1]!;
+  };
+
+  test('applies only to the change whose error has named it', async () => {
+    const world = await archivedWorld();
+    await world.replace();
+    await world.call('put', 'b', 2);
+    const accept = await changeOf(world, 'none');
+    await world.sync({ accept });
+    expect(await world.prices()).toEqual({ b: 2 });
+
+    const revert = await world.copyDisks();
+    await world.call('put', 'lost', 3);
+    await world.sync({ accept });
+    await revert();
+    world.client = world.connect();
+    const next = await changeOf(world, accept);
+    await world.replace();
+    await changeOf(world, next);
+    expect(await world.prices()).toEqual({ b: 2, lost: 3 });
+  });
+
+  test('does not apply to a cluster that has replaced the named one meanwhile', async () => {
+    const world = await archivedWorld();
+    await world.replace();
+    const accept = await changeOf(world);
+    let hasReplaced = false;
+    const client = intercept(world.client, {
+      async readRowLog(...request) {
+        if (request[0].start === rowLogStarts.newest && !hasReplaced) {
+          hasReplaced = true;
+          await world.replace();
+          await world.call('put', 'b', 2);
+        }
+        return world.client.readRowLog(...request);
+      },
+    });
+    await expect(world.sync({ accept }, client)).rejects.toMatchObject(changed);
   });
 });
 

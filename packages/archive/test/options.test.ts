@@ -29,6 +29,10 @@ test('archive checks its arguments before it creates the directory', async () =>
     logger: [console],
     keepMs: durations,
     backupEveryMs: durations,
+    verifyEveryMs: durations,
+    deleteOlder: ['yes', true],
+    groupReadable: [1],
+    accept: [true],
     signal,
   }))
     await expect.soft(archive(client, directory, { [name]: value }), name).rejects.toMatchObject(naming(name));

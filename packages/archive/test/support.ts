@@ -234,6 +234,14 @@ export async function archivedWorld(options: NodeOptions = {}, size = 1): Promis
   return world;
 }
 
+/** Sets the archiver's clock ahead, until the test ends. */
+export function skewLocalClock(): (aheadMs: number) => void {
+  const now = Date.now;
+  const spy = vi.spyOn(Date, 'now');
+  onTestFinished(() => spy.mockRestore());
+  return (aheadMs) => void spy.mockImplementation(() => now() + aheadMs);
+}
+
 export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const all: Item[] = [];
   for await (const item of items) all.push(item);

@@ -1,14 +1,6 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { archiveStatus } from '../src/index.js';
-import { archivedWorld, DAY_MS, gone, invalid } from './support.js';
-
-/** Sets the archiver's clock ahead, until the test ends. */
-function skewLocalClock(): (aheadMs: number) => void {
-  const now = Date.now;
-  const spy = vi.spyOn(Date, 'now');
-  onTestFinished(() => spy.mockRestore());
-  return (aheadMs) => void spy.mockImplementation(() => now() + aheadMs);
-}
+import { archivedWorld, DAY_MS, gone, invalid, skewLocalClock } from './support.js';
 
 describe('expiry', () => {
   test('keeps the newest backup that is older than seven days, and everything after it', async () => {
@@ -58,7 +50,7 @@ describe('expiry', () => {
     for (const day of [365, 1, 9]) {
       setAhead((world.aheadMs = day * DAY_MS));
       await world.call('put', 'a', day);
-      await world.backUp({ keepMs: day === 365 ? Infinity : undefined });
+      await world.backUp({ keepMs: day === 365 ? Infinity : 7 * DAY_MS, deleteOlder: true });
     }
     expect(world.files('backup')).toHaveLength(2);
   });

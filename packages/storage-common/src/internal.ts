@@ -7,6 +7,7 @@ export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeErro
 export { isLockSocket, isStorageFile } from './file-names.js';
 export { availableBytes } from './free-space.js';
 export type { BlockCounts } from './free-space.js';
+export { identifyBackup } from './keep-backup.js';
 export { storedNodeId } from './node-id.js';
 export { planRecovery, repairFirstError } from './recovery-plan.js';
 export { chooseRepair, hardStateAfterLoss, newStoreIdStep } from './repair-plan.js';

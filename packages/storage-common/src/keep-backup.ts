@@ -19,20 +19,20 @@ interface StoredBackup {
  * again with another UUID, or at an earlier index, and its first backup would otherwise destroy the last copy of that data.
  */
 export async function keepOtherBackup(file: string, next: BackupInfo): Promise<string | undefined> {
-  const stored = await identify(file);
+  const stored = await identifyBackup(file);
   if (stored === undefined) return undefined;
   if (stored.index !== undefined && stored.index <= next.index && stored.clusterUuid === next.clusterUuid)
     return undefined;
   let kept = `${file}.${encodeURIComponent(stored.clusterUuid ?? 'unknown')}`;
   // Even a higher index does not mean that one backup contains another, because a reverted cluster reuses its indexes.
-  if ((await identify(kept)) !== undefined) kept += `.${crypto.randomUUID().slice(0, 8)}`;
+  if ((await identifyBackup(kept)) !== undefined) kept += `.${crypto.randomUUID().slice(0, 8)}`;
   await retryWhileBusy(() => rename(file, kept));
   await syncName(kept);
   return kept;
 }
 
 /** Reads only the start of the file. Resolves with undefined if the file is missing, truncated or not a backup. */
-async function identify(file: string): Promise<StoredBackup | undefined> {
+export async function identifyBackup(file: string): Promise<StoredBackup | undefined> {
   try {
     return await retryWhileOutOfDescriptors(async () => {
       const check = new BackupCheck();

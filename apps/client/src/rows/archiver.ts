@@ -10,16 +10,17 @@ import type { Result } from '../output/result.js';
 import { explainFileError } from './file-error.js';
 
 export async function runArchiver(
-  { directory, once, keepMs, backupEveryMs }: Extract<ArchiveRequest, { command: 'archive-run' }>,
+  { command: _command, directory, ...options }: Extract<ArchiveRequest, { command: 'archive-run' }>,
   client: ClusterClient,
   { output }: CommonOptions,
   { interrupted, stderr }: CommandContext,
 ): Promise<Result> {
   const logger = logTo(stderr, output);
+  const { once = false } = options;
   const signal = interrupted?.();
   logger('info', `archiving to ${directory}`, { event: 'archive_started' });
   try {
-    await archive(client, directory, { once, keepMs, backupEveryMs, logger, signal });
+    await archive(client, directory, { ...options, logger, signal });
   } catch (error) {
     throw explainFileError(error, `cannot write the archive ${directory}`);
   }

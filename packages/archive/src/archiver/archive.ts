@@ -8,18 +8,33 @@ import { findArchive } from '../files/catalog.js';
 import { Archiver } from './archiver.js';
 import { ArchiveWriter } from './writer.js';
 
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+
+const switches = ['once', 'deleteOlder', 'groupReadable'] as const;
+const durations = ['keepMs', 'backupEveryMs', 'verifyEveryMs'] as const;
 
 export interface ArchiveOptions {
   /** Stops the archiver. `archive` then resolves. */
   readonly signal?: AbortSignal | undefined;
   /** Resolves as soon as the archive has caught up, and rejects instead of retrying. Default: false. */
   readonly once?: boolean | undefined;
-  /** How far back a restore or a cursor must work, in milliseconds. Older files are deleted. Default: 7 days. */
+  /**
+   * The retention: how far back a restore or a cursor must work, in milliseconds. Older files are deleted. The archive stores it, and
+   * a shorter one needs `deleteOlder`. With `once`, 0 erases the history and leaves the retention unchanged.
+   * Default: the stored retention, or 7 days for a new archive.
+   */
   readonly keepMs?: number | undefined;
+  /** Confirms that `keepMs` may shorten the retention, which deletes the older history. Default: false. */
+  readonly deleteOlder?: boolean | undefined;
   /** The longest time between two backups, in milliseconds. Heavy writes and migrations cause more. Default: 24 hours. */
   readonly backupEveryMs?: number | undefined;
-  /** Receives the events `archive_backup`, `archive_behind`, `archive_caught_up`, `archive_gap` and `archive_corrupt`. */
+  /** How often to verify the newest backup and one older one, each with its log, in milliseconds. Default: 1 hour. */
+  readonly verifyEveryMs?: number | undefined;
+  /** Lets the group of the files read them. Later files inherit that permission, even without this option. Default: false. */
+  readonly groupReadable?: boolean | undefined;
+  /** Like {@link acceptCluster}, but only for the one change whose `RAFT_HISTORY_CHANGED` error has named this value. */
+  readonly accept?: string | undefined;
+  /** Receives the archiver's events, whose names start with `archive_`. */
   readonly logger?: Logger | undefined;
 }
 
@@ -34,15 +49,18 @@ export interface ArchiveOptions {
  * @param client The result of `connect`, or `cluster.kv`. It needs the `admin` role.
  */
 export async function archive(client: ClusterClient, directory: string, options: ArchiveOptions = {}): Promise<void> {
-  checkOptions('archive', options, ['signal', 'once', 'keepMs', 'backupEveryMs', 'logger']);
-  checkOptional('once', options.once, 'boolean');
+  checkOptions('archive', options, ['signal', 'logger', 'accept', ...switches, ...durations]);
+  for (const name of switches) checkOptional(name, options[name], 'boolean');
+  checkOptional('accept', options.accept, 'string');
   checkOptional('logger', options.logger, 'function');
-  for (const name of ['keepMs', 'backupEveryMs'] as const) {
+  for (const name of durations) {
     const { [name]: ms = 0 } = options;
     if (typeof ms !== 'number' || !(ms >= 0))
       throw new InvalidArgumentError(`invalid ${name} ${String(ms)}: must be a number of milliseconds, at least 0`);
   }
-  await run(client, directory, options, false);
+  if (options.deleteOlder === true && options.keepMs === undefined)
+    throw new InvalidArgumentError('deleteOlder (--delete-older) needs keepMs (--keep)');
+  await run(client, directory, options, (change) => change === options.accept);
 }
 
 /**
@@ -52,28 +70,42 @@ export async function archive(client: ClusterClient, directory: string, options:
 export async function acceptCluster(client: ClusterClient, directory: string): Promise<void> {
   checkType('directory', directory, 'string');
   await findArchive(directory);
-  // This does not know the archiver's `keepMs`, so it must delete nothing.
-  await run(client, directory, { once: true, keepMs: Infinity, backupEveryMs: Infinity }, true);
+  await run(client, directory, { once: true, backupEveryMs: Infinity }, () => true);
 }
 
 async function run(
   given: ClusterClient,
   directory: string,
   options: ArchiveOptions,
-  acceptsHistory: boolean,
+  accepts: (change: string) => boolean,
 ): Promise<void> {
   const client = given as ClusterClient & RowLogClient;
   if (typeof client?.readRowLog !== 'function')
     throw new InvalidArgumentError('client must be the result of connect() from @raft/service, or cluster.kv');
   checkType('directory', directory, 'string');
-  const { backupEveryMs = DAY_MS, keepMs = 7 * DAY_MS, once = false, signal } = options;
+  const { backupEveryMs = 24 * HOUR_MS, verifyEveryMs = HOUR_MS, once = false, signal } = options;
+  const { keepMs, deleteOlder = false, groupReadable = false } = options;
   const logger = guardLogger(options.logger);
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const unlock = await lock(directory, logger);
-  const writer = new ArchiveWriter(directory, keepMs);
+  const writer = new ArchiveWriter(directory, {
+    keepMs,
+    deleteOlder,
+    erases: once && keepMs === 0,
+    groupReadable,
+    logger,
+  });
   try {
-    await writer.open(logger);
-    await new Archiver(client, writer, { directory, backupEveryMs, once, acceptsHistory, signal, logger }).run();
+    await writer.open();
+    await new Archiver(client, writer, {
+      directory,
+      backupEveryMs,
+      verifyEveryMs,
+      once,
+      accepts,
+      signal,
+      logger,
+    }).run();
   } finally {
     try {
       await writer.close();

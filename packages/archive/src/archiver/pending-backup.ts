@@ -51,12 +51,20 @@ export class PendingBackup {
     else [this.#hasMoved, this.#servedThrough] = [true, isAfterGap ? -1 : this.#servedThrough];
   }
 
-  /** Returns undefined while the log has not reached the backup's index, and 'unusable' if it never will. */
-  check({ contents, digests }: Exclude<Outcome, { error: unknown }>): Backup | 'unusable' | undefined {
+  /** Returns undefined while the log has not reached the backup's index, and the reason if the backup is unusable. */
+  check({
+    contents,
+    digests,
+  }: Exclude<Outcome, { error: unknown }>): Backup | { readonly unusable: string } | undefined {
     const { encoding, info, time, version } = contents;
     const { clusterUuid, history, start } = this.#start;
-    if (encoding === undefined || info.clusterUuid !== clusterUuid || info.index < start.index) return 'unusable';
-    if (info.index > this.#servedThrough) return this.#hasMoved ? 'unusable' : undefined;
+    if (encoding === undefined) return { unusable: 'its version logs commands instead of rows' };
+    if (info.clusterUuid !== clusterUuid)
+      return { unusable: `it is from the cluster with UUID ${info.clusterUuid} instead of ${clusterUuid}` };
+    if (info.index < start.index)
+      return { unusable: `it ends at index ${info.index}, before the archive's index ${start.index}` };
+    if (info.index > this.#servedThrough)
+      return this.#hasMoved ? { unusable: 'the leader changed or restarted during the backup' } : undefined;
     return {
       number: this.#number,
       id: randomBytes(6).toString('hex'),

@@ -1,20 +1,39 @@
 import { randomUUID } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger } from '@raft/core';
+import { isDeepStrictEqual } from 'node:util';
 import { MAX_STEP_BACK_MS } from '@raft/core/internal';
 import { decodeRowLog, type RowLogPage } from '@raft/service/internal';
-import { readArchivedBackup } from '../files/backup-file.js';
-import { readCatalog, sizeOf } from '../files/catalog.js';
-import { fileError } from '../files/errors.js';
-import { type Backup, type Header, isPartialBackup, listNumbers, pathOf } from '../files/format.js';
+import { sizeOf } from '../files/catalog.js';
+import {
+  type Backup,
+  type Header,
+  isPartialBackup,
+  keepMsOf,
+  listNumbers,
+  pathOf,
+  type Segment,
+} from '../files/format.js';
+import { isGroupReadable, shareArchiveWithGroup, shareWithGroup } from '../files/group-access.js';
 import { SegmentWriter, syncSegment } from '../files/segment-file.js';
+import { type Findings, verifyFiles } from '../files/verify.js';
+import { chooseRetention, describeExpiry, oldestNeeded, type RetentionSettings } from './retention.js';
 
 /** Bounds what `archiveStatus` reads, and what a tool has to copy again. */
 const MAX_SEGMENT_BYTES = 32 * 2 ** 20;
 
 /** Where the archive ends. */
 export type End = Pick<Header, 'clusterUuid' | 'history' | 'start'>;
+
+/** The segment that is being written, or 0, and the last index in it. */
+export interface Tip {
+  readonly number: number;
+  readonly index: number;
+}
+
+export interface WriterSettings extends RetentionSettings {
+  readonly groupReadable: boolean;
+}
 
 /** Writes the files of an archive, whose directory the caller has locked. It knows nothing of the cluster. */
 export class ArchiveWriter {
@@ -28,55 +47,88 @@ export class ArchiveWriter {
   needsBackupFrom: number | undefined = 0;
   /** The size of the entries since the last backup. */
   logBytes = 0;
+  /** The retention. Undefined if the archive has none stored, and then nothing expires. */
+  keepMs: number | undefined;
   readonly #directory: string;
-  readonly #keepMs: number;
+  readonly #settings: WriterSettings;
   #archiveId: string = randomUUID();
+  #corrupt: Header['corrupt'];
+  #isShared = false;
   #number = 0;
   #segment: SegmentWriter | undefined;
   #previous: Header['previous'];
   #pendingBackup: number | undefined;
+  /** The problems that the last verification has logged. */
+  #problems: readonly string[] = [];
 
-  constructor(directory: string, keepMs: number) {
+  constructor(directory: string, settings: WriterSettings) {
     this.#directory = directory;
-    this.#keepMs = keepMs;
+    this.#settings = settings;
   }
 
-  /** Finds the end of the archive, and verifies the files that a restore to that point needs. */
-  async open(logger: Logger): Promise<void> {
-    const directory = this.#directory;
-    const newestBackup = (await readCatalog(directory)).backups.at(-1);
-    const { backups, newest, ranges } = await readCatalog(directory, newestBackup?.number);
+  get tip(): Tip | undefined {
+    return this.end && { number: this.#segment === undefined ? 0 : this.#number, index: this.end.start.index };
+  }
+
+  /** Finds the end of the archive, verifies the files that a restore to that point needs, and applies the settings. */
+  async open(): Promise<void> {
+    const [directory, { groupReadable, logger }] = [this.#directory, this.#settings];
+    const findings = await verifyFiles(directory);
+    const { newest } = findings.catalog;
     const [logs, files] = [await listNumbers(directory, 'log'), await listNumbers(directory, 'backup')];
     this.#number = Math.max(logs.at(-1) ?? 0, files.at(-1) ?? 0);
-    this.backups = [...backups];
-    this.lastBackup = newest?.segment.backup;
+    // Backups without any segment are the remains of an archive whose retention is unknown.
+    const storedMs = newest && keepMsOf(newest.segment);
+    const isNew = newest === undefined && files.length === 0;
+    this.keepMs = chooseRetention(directory, this.#settings, storedMs, isNew ? undefined : findings.backups);
     // These have rows that would otherwise never expire.
     for (const name of await readdir(directory)) if (isPartialBackup(name)) await rm(join(directory, name));
+    if (groupReadable) await shareArchiveWithGroup(directory);
+    this.#isShared = groupReadable;
     if (newest === undefined) return;
+
+    const { archiveId, backup, clusterUuid, corrupt, history, number, pendingBackup } = newest.segment;
+    const { bytes, index, isCorrupt, mark, time } = newest.end;
     // A process that was killed may not have synced its last page, and the next segment will depend on that page.
-    await syncSegment(directory, newest.segment.number);
-    const { archiveId, clusterUuid, history, pendingBackup } = newest.segment;
+    await syncSegment(directory, number);
+    this.#isShared ||= await isGroupReadable(pathOf(directory, number, 'log'));
     this.#archiveId = archiveId;
-    const { bytes, index, mark, time } = newest.end;
+    this.lastBackup = backup;
     this.end = { clusterUuid, history, start: { index, time, mark } };
     this.#previous = { index, time, bytes };
-    if (newestBackup !== undefined && ranges.at(-1)!.isOpen) {
-      const problem = await readArchivedBackup(directory, newestBackup, {}).then(() => undefined, fileError);
-      if (problem === undefined) this.needsBackupFrom = undefined;
-      else {
-        logger('warn', `taking a new backup: ${problem.message}`, { event: 'archive_corrupt', error: problem });
-        this.backups.pop();
-      }
-      this.logBytes = await this.#bytesFrom(logs.filter((number) => number >= newestBackup.number));
-    }
-    if (newest.end.isCorrupt)
-      logger('warn', `${pathOf(directory, newest.segment.number, 'log')} is corrupt after index ${index}`, {
+    this.logBytes = await this.#bytesFrom(logs.filter((each) => each >= (backup?.number ?? Infinity)));
+    if (isCorrupt)
+      logger('warn', `${pathOf(directory, number, 'log')} is corrupt after index ${index}`, {
         event: 'archive_corrupt',
       });
+    if (this.#adopt(findings)) this.needsBackupFrom = undefined;
     // On a full disk, this has to come before any write.
     await this.#expire();
     // Readers are waiting for the backup that an earlier process was taking.
-    if (pendingBackup !== undefined) await this.#startSegment({});
+    if (pendingBackup !== undefined || this.keepMs !== storedMs || !isDeepStrictEqual(this.#corrupt, corrupt))
+      await this.#startSegment({});
+  }
+
+  /** Records what a verification has found, so that `archiveStatus` knows it. `tip` is from before the verification. */
+  async verified(findings: Findings, tip: Tip): Promise<void> {
+    const [{ newest }, corrupt] = [findings.catalog, this.#corrupt];
+    const number = newest?.segment.number ?? 0;
+    const lacksTip = number < tip.number || (number === tip.number && (newest?.end.index ?? 0) < tip.index);
+    if (!this.#adopt(findings) || lacksTip) this.needsBackupFrom ??= this.end!.start.index;
+    if (lacksTip) {
+      this.#warn(`${pathOf(this.#directory, tip.number, 'log')} is corrupt, truncated or missing`);
+      this.#corrupt = { backup: findings.corrupt.backup, log: [...findings.corrupt.log, tip.number] };
+    }
+    if (!isDeepStrictEqual(this.#corrupt, corrupt)) await this.#startSegment({});
+  }
+
+  /** Returns whether the newest backup and the log after it lead to the archive's end. */
+  #adopt({ backups, catalog, corrupt, problems }: Findings): boolean {
+    for (const problem of problems) if (!this.#problems.includes(problem)) this.#warn(problem);
+    this.#problems = problems;
+    this.#corrupt = problems.length > 0 ? corrupt : undefined;
+    this.backups = [...backups];
+    return backups.at(-1)?.id === this.lastBackup?.id && catalog.ranges.at(-1)?.isOpen === true;
   }
 
   /** Continues after the empty `page`, in a new history or after a gap. */
@@ -114,6 +166,7 @@ export class ArchiveWriter {
     this.end = { ...end, start: { index: page.through, time, mark: page.mark.toBase64() } };
     this.logBytes += page.entries.length;
     if (switched !== undefined) this.needsBackupFrom = switched.lastIndex;
+    if (await this.#checkFiles()) await this.#createSegment({});
   }
 
   /** Resolves with the number for the backup's file. */
@@ -126,7 +179,9 @@ export class ArchiveWriter {
 
   /** Adds the backup to the archive, or without one, deletes its file. */
   async endBackup(backup: Backup | undefined): Promise<void> {
-    if (backup === undefined) await rm(pathOf(this.#directory, this.#pendingBackup!, 'backup'), { force: true });
+    const file = pathOf(this.#directory, this.#pendingBackup!, 'backup');
+    if (backup === undefined) await rm(file, { force: true });
+    else if (this.#isShared) await shareWithGroup(file);
     this.#pendingBackup = undefined;
     this.lastBackup = backup ?? this.lastBackup;
     await this.#startSegment({});
@@ -140,17 +195,13 @@ export class ArchiveWriter {
     return this.#closeSegment();
   }
 
-  /** Deletes what precedes the newest backup that is older than `keepMs`, by both the log's time and this machine's clock. */
   async #expire(): Promise<void> {
-    const [directory, keepMs, { time }] = [this.#directory, this.#keepMs, this.end!.start];
-    const ageOf = (backup: Backup): number => Math.min(time - backup.time, Date.now() - backup.savedAt);
-    let oldest: Backup | undefined;
-    for (const backup of this.backups) {
-      if (keepMs === 0 || ageOf(backup) >= keepMs) oldest = backup;
-      // A later backup looks older only if the clocks were behind. One from the future must not block expiry.
-      else if (ageOf(backup) >= 0) break;
-    }
+    const [directory, { erases, logger }] = [this.#directory, this.#settings];
+    const keepMs = erases ? 0 : (this.keepMs ?? Infinity);
+    const oldest = oldestNeeded(this.backups, keepMs, { time: this.end!.start.time, savedAt: Date.now() });
     if (oldest === undefined) return;
+    if (oldest !== this.backups[0])
+      logger('info', `deleting ${describeExpiry(this.backups, oldest)}`, { event: 'archive_expired' });
     // Backups go first, so that a crash leaves none without its log.
     for (const kind of ['backup', 'log'] as const)
       for (const number of await listNumbers(directory, kind))
@@ -158,18 +209,44 @@ export class ArchiveWriter {
     this.backups = this.backups.slice(this.backups.indexOf(oldest));
   }
 
+  /** Writes to a deleted file succeed, so look at its name. Resolves with whether the segment is gone. */
+  async #checkFiles(): Promise<boolean> {
+    const [segment, backup] = [this.#segment, this.backups.at(-1)];
+    const hasLost = async (path: string, bytes: number): Promise<boolean> => {
+      if ((await sizeOf(path)) === bytes) return false;
+      this.#warn(`${path} was deleted or changed while the archiver was running; taking a new backup`);
+      this.needsBackupFrom = this.end!.start.index;
+      return true;
+    };
+    if (backup !== undefined && (await hasLost(pathOf(this.#directory, backup.number, 'backup'), backup.bytes)))
+      this.backups.pop();
+    return segment !== undefined && hasLost(segment.path, segment.bytes);
+  }
+
+  #warn(message: string): void {
+    this.#settings.logger('warn', message, { event: 'archive_corrupt' });
+  }
+
   async #startSegment(fields: Pick<Header, 'stepBack' | 'switched'>): Promise<void> {
+    await this.#checkFiles();
+    await this.#createSegment(fields);
+  }
+
+  async #createSegment(fields: Pick<Header, 'stepBack' | 'switched'>): Promise<void> {
     await this.#closeSegment();
-    this.#segment = await SegmentWriter.create(this.#directory, {
+    const segment: Segment = {
       format: 1,
       archiveId: this.#archiveId,
       ...this.end!,
       previous: this.#previous,
       pendingBackup: this.#pendingBackup,
       backup: this.lastBackup,
+      keepMs: this.keepMs === Infinity ? null : this.keepMs,
+      corrupt: this.#corrupt,
       ...fields,
       number: ++this.#number,
-    });
+    };
+    this.#segment = await SegmentWriter.create(this.#directory, segment, this.#isShared);
   }
 
   async #closeSegment(): Promise<void> {

@@ -17,8 +17,11 @@ export interface Catalog {
   readonly directory: string;
   /** Oldest first, like `ranges`. */
   readonly backups: readonly Backup[];
-  /** A header describes these, but their files are missing or truncated. */
+  /** A header describes these, but their files are missing, truncated or known to be corrupt. */
   readonly lostBackups: readonly Backup[];
+  /** The archiver has written entries after `index`, which this segment and the next readable one lack. */
+  readonly brokenSegments: readonly { readonly number: number; readonly index: LogIndex }[];
+  readonly corrupt: NonNullable<Header['corrupt']>;
   readonly ranges: readonly Range[];
   /** Each has entries after `from` and up to `through`, perhaps with gaps. */
   readonly histories: readonly { readonly number: number; readonly from: LogIndex; readonly through: LogIndex }[];
@@ -66,26 +69,40 @@ async function findEnd(directory: string, { number, start }: Segment): Promise<S
   return { ...end, bytes: (await sizeOf(pathOf(directory, number, 'log'))) ?? 0, isCorrupt };
 }
 
-/** `verifiesFrom` is the first segment whose pages are all read. For earlier ones, the right size is enough. */
-export async function readCatalog(directory: string, verifiesFrom: number = Infinity): Promise<Catalog> {
-  const [stretches, backups, lostBackups]: [Stretch[], Backup[], Backup[]] = [[], [], []];
-  const stepsBack: NonNullable<Header['stepBack']>[] = [];
-  let last: Segment | undefined;
+async function readSegments(directory: string): Promise<Segment[]> {
+  const segments: Segment[] = [];
   for (const number of await listNumbers(directory, 'log')) {
     const segment = await readSegment(directory, number);
     if (segment === undefined) continue;
-    if (last !== undefined && last.archiveId !== segment.archiveId)
+    if (segment.archiveId !== (segments[0] ?? segment).archiveId)
       throw new InvalidArgumentError(
         `${directory} has the files of two archives, and the second begins with ${pathOf(directory, number, 'log')}; give each archive its own directory`,
       );
-    const { backup, history, previous, start, stepBack, switched } = segment;
+    segments.push(segment);
+  }
+  return segments;
+}
+
+/** `verifies` selects segments whose pages are all read. For the others, the right size is enough. */
+export async function readCatalog(directory: string, verifies?: (number: number) => boolean): Promise<Catalog> {
+  const segments = await readSegments(directory);
+  const corrupt = segments.at(-1)?.corrupt ?? { log: [], backup: [] };
+  const brokenSegments: Catalog['brokenSegments'][number][] = [];
+  const [stretches, backups, lostBackups]: [Stretch[], Backup[], Backup[]] = [[], [], []];
+  const stepsBack: NonNullable<Header['stepBack']>[] = [];
+  let last: Segment | undefined;
+  for (const segment of segments) {
+    const { backup, history, number, previous, start, stepBack, switched } = segment;
     const stretch = stretches.at(-1);
     if (last !== undefined && stretch !== undefined) {
       const isIntact =
         last.number === number - 1 &&
-        last.number < verifiesFrom &&
+        !corrupt.log.includes(last.number) &&
+        verifies?.(last.number) !== true &&
         previous?.bytes === (await sizeOf(pathOf(directory, last.number, 'log')));
       stretch.until = isIntact && previous !== undefined ? previous : await findEnd(directory, last);
+      const { index } = stretch.until;
+      if (index < (previous?.index ?? 0)) brokenSegments.push({ number: last.number, index });
     }
     if (stretch?.history !== history || start.index > stretch.until.index)
       stretches.push({ history, from: start.index, until: start });
@@ -96,7 +113,7 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
     if (stepBack !== undefined) stepsBack.push(stepBack);
     if (backup !== undefined && backup.id !== last?.backup?.id) {
       const isWhole = (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes;
-      (isWhole ? backups : lostBackups).push(backup);
+      (isWhole && !corrupt.backup.includes(backup.number) ? backups : lostBackups).push(backup);
     }
     last = segment;
   }
@@ -106,6 +123,8 @@ export async function readCatalog(directory: string, verifiesFrom: number = Infi
     directory,
     backups,
     lostBackups,
+    brokenSegments,
+    corrupt,
     ranges: rangesOf(backups, stretches),
     histories: historiesOf(stretches),
     stepsBack,
@@ -155,5 +174,10 @@ export async function findArchive(directory: string): Promise<Catalog> {
 export async function openArchive(directory: string): Promise<Catalog> {
   const catalog = await findArchive(directory);
   if (catalog.backups.length > 0) return catalog;
-  throw new InvalidArgumentError(`cannot read the archive ${directory}: it has no complete backup yet`);
+  const lost = catalog.lostBackups.at(-1);
+  const reason =
+    lost === undefined
+      ? 'it has no complete backup yet'
+      : `its last backup, ${pathOf(directory, lost.number, 'backup')}, is corrupt or missing`;
+  throw new InvalidArgumentError(`cannot read the archive ${directory}: ${reason}`);
 }

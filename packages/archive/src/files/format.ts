@@ -40,7 +40,13 @@ export interface Header {
   readonly pendingBackup?: number | undefined;
   /** The newest complete backup. Every later header repeats it, so that one corrupt file cannot hide it. */
   readonly backup?: Backup | undefined;
+  /** The archive's retention in milliseconds, or null if that is unlimited. Only the newest header counts. */
+  readonly keepMs?: number | null | undefined;
+  /** The numbers of the files in which the archiver has found corruption. Only the newest header counts. */
+  readonly corrupt?: Readonly<Record<FileKind, readonly number[]>> | undefined;
 }
+
+export const keepMsOf = ({ keepMs }: Header): number | undefined => (keepMs === null ? Infinity : keepMs);
 
 export interface Segment extends Header {
   readonly number: number;

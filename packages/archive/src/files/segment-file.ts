@@ -4,23 +4,28 @@ import { crc32, VarintReader, VarintWriter } from '@raft/core/internal';
 import { syncName } from '@raft/storage-common';
 import { ignoreMissing } from './errors.js';
 import { type Header, type Page, pathOf, type Segment } from './format.js';
+import { shareWithGroup } from './group-access.js';
 
 const HEAD_BYTES = 12;
 const READ_BYTES = 64 * 1024;
 
 export class SegmentWriter {
   bytes = 0;
+  readonly path: string;
   readonly #handle: FileHandle;
 
-  private constructor(handle: FileHandle) {
+  private constructor(path: string, handle: FileHandle) {
+    this.path = path;
     this.#handle = handle;
   }
 
   /** Fails if the file exists, which stops one of two archivers on a file system whose lock does not work. */
-  static async create(directory: string, { number, ...header }: Segment): Promise<SegmentWriter> {
+  static async create(directory: string, { number, ...header }: Segment, isShared: boolean): Promise<SegmentWriter> {
     const path = pathOf(directory, number, 'log');
-    const writer = new SegmentWriter(await open(path, 'ax', 0o600));
+    const writer = new SegmentWriter(path, await open(path, 'ax', isShared ? 0o640 : 0o600));
     try {
+      // The umask may have removed the group's permission.
+      if (isShared) await shareWithGroup(path);
       await writer.#write(Buffer.from(JSON.stringify(header)));
       await syncName(path);
       return writer;
@@ -88,6 +93,9 @@ export class SegmentReader {
     try {
       const record = await reader.#nextRecord();
       if (record === undefined) return undefined;
+      // If another program empties a segment, the archiver's next page becomes its first record.
+      if (record.toString('latin1', 0, 2) !== '{"')
+        throw new StorageError('RAFT_STORAGE_CORRUPT', `${path} has lost its header`);
       const header = JSON.parse(record.toString()) as Header;
       if (header.format !== 1)
         throw new InvalidArgumentError(`cannot read ${path}: unknown format; upgrade @raft/archive or raft-client`);

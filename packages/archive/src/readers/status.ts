@@ -4,7 +4,7 @@ import type { LogIndex } from '@raft/core';
 import { checkType } from '@raft/core/internal';
 import { isLockSocket } from '@raft/storage-common/internal';
 import { openArchive, sizeOf } from '../files/catalog.js';
-import type { Position } from '../files/format.js';
+import { keepMsOf, type Position } from '../files/format.js';
 
 /** The archive has the rows at every point from `since` to `until`. */
 export interface ArchiveRange {
@@ -13,6 +13,10 @@ export interface ArchiveRange {
 }
 
 export interface ArchiveStatus {
+  /** Random, and the same in each copy. An archiver that starts with an empty directory creates a new one. */
+  readonly id: string;
+  /** The stored retention in milliseconds, or `Infinity` if nothing expires. */
+  readonly keepMs: number;
   /** The last range has every write that was acknowledged before this time. It advances every second, even without writes. */
   readonly completeUntil: Date;
   /** How far `completeUntil` is behind this machine's clock, in milliseconds. Alert if it keeps growing. */
@@ -25,7 +29,7 @@ export interface ArchiveStatus {
 
 /**
  * Reports which points an archive has. It reads only the headers of the files and the newest segment, so it suits a health check.
- * It notices a missing or truncated file, but not corruption inside an older one.
+ * It notices a missing or truncated file, and corruption that the archiver's regular verification has found.
  */
 export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
   checkType('directory', directory, 'string');
@@ -36,5 +40,7 @@ export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
   for (const name of await readdir(directory))
     if (!isLockSocket(name)) bytes += (await sizeOf(join(directory, name))) ?? 0;
   const completeUntil = ranges.at(-1)!.until.time;
-  return { completeUntil, lagMs: Math.max(0, Date.now() - completeUntil.getTime()), ranges, bytes };
+  const { segment } = catalog.newest!;
+  const [id, keepMs = Infinity] = [segment.archiveId, keepMsOf(segment)];
+  return { id, keepMs, completeUntil, lagMs: Math.max(0, Date.now() - completeUntil.getTime()), ranges, bytes };
 }

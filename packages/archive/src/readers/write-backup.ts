@@ -13,6 +13,7 @@ import {
 import { writeSnapshot } from '@raft/service/internal';
 import { saveBackup } from '@raft/storage-common';
 import { openArchive } from '../files/catalog.js';
+import { refuseNewerBackup } from '../files/newer-backup.js';
 import { throwIfAborted } from './load.js';
 import { toPoint } from './points.js';
 import { replay, type Replayed, type ReplayOptions } from './replay.js';
@@ -40,7 +41,7 @@ export interface RestoredPoint {
 
 /**
  * Writes an ordinary backup, for `restoreFrom`, with the rows as they were at one point of an archive. `file` is replaced only after
- * the backup is complete. Rejects with `RAFT_HISTORY_GONE`, and names the nearest points, if the archive lacks the point.
+ * the backup is complete, and never if it is a newer backup of the cluster. Rejects with `RAFT_HISTORY_GONE`, and names the nearest points, if the archive lacks the point.
  */
 export async function writeBackup(
   directory: string,
@@ -61,6 +62,7 @@ export async function writeBackup(
     throw new InvalidArgumentError(
       `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore the point index:${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
     );
+  await refuseNewerBackup(file, replayed.rows.contents.info.clusterUuid, store.length > 0 ? backup.index : index);
   const source = { backup: () => encodeBackup(replayed, options.signal) };
   const { keptFile } = await saveBackup(source, file, { logger: options.logger });
   return {

@@ -1,0 +1,80 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { describe, expect, test, vi } from 'vitest';
+import { acceptCluster, archive, archiveStatus } from '../src/index.js';
+import { DAY_MS, gone, invalid, skewLocalClock, World } from './support.js';
+
+/** An archive with a retention of 90 days, and a backup on each of the days 0, 20, 40 and 60. */
+async function oldArchive() {
+  const world = await World.start();
+  const setAhead = skewLocalClock();
+  const moments = [];
+  const goTo = (day: number): void => setAhead((world.aheadMs = day * DAY_MS));
+  for (const day of [0, 20, 40, 60]) {
+    goTo(day);
+    await world.call('put', 'a', day);
+    await world.sync({ keepMs: 90 * DAY_MS });
+    moments.push(world.moment());
+  }
+  const keepDays = async (): Promise<number> => (await archiveStatus(world.directory)).keepMs / DAY_MS;
+  return { world, goTo, keepDays, first: moments[0]! };
+}
+
+describe('the retention', () => {
+  test('applies to every later run that does not name one', async () => {
+    const { world, goTo, keepDays, first } = await oldArchive();
+    await world.backUp();
+    await world.replace();
+    await world.call('put', 'b', 1);
+    await acceptCluster(world.client, world.directory);
+    expect(await world.prices({ at: first })).toEqual({ a: 0 });
+    expect(await keepDays()).toBe(90);
+    goTo(115);
+    await world.sync();
+    expect((await world.feed())[0]).toBe('initial a:->20');
+    expect(world.logged).toContain('archive_expired');
+  });
+
+  test('is shortened only with deleteOlder, after an error that says what it deletes', async () => {
+    const { world, keepDays, first } = await oldArchive();
+    const files = readdirSync(world.directory);
+    for (const [keepMs, text] of [
+      [360_000, /from 90 days to 6 minutes, which would delete 2 of 4 backups, and the history from 2.*Z to 2.*Z/],
+      [89 * DAY_MS, /nothing yet/],
+    ] as const)
+      await expect(world.sync({ keepMs })).rejects.toMatchObject({ ...invalid, message: expect.stringMatching(text) });
+    // People pass 0 to mean "unlimited".
+    await expect(world.run({ keepMs: 0 }).done).rejects.toMatchObject(invalid);
+    await expect(world.sync({ deleteOlder: true })).rejects.toMatchObject(invalid);
+    expect(readdirSync(world.directory)).toEqual(files);
+
+    await world.sync({ keepMs: 30 * DAY_MS, deleteOlder: true });
+    await expect(world.prices({ at: first })).rejects.toMatchObject(gone);
+    expect([await keepDays(), world.files('backup').length]).toEqual([30, 3]);
+  });
+
+  test('is stored when it gets longer, even if the cluster is unreachable', async () => {
+    const { world, keepDays } = await oldArchive();
+    world.client.close();
+    await expect(world.sync({ keepMs: Infinity })).rejects.toMatchObject({ code: 'RAFT_ABORTED' });
+    expect(await keepDays()).toBe(Infinity);
+    await expect(world.sync({ keepMs: 365 * DAY_MS })).rejects.toMatchObject(invalid);
+  });
+
+  test('survives an erasure of the history', async () => {
+    const { world, keepDays } = await oldArchive();
+    await world.backUp({ keepMs: 0 });
+    expect([await keepDays(), world.files('backup').length]).toEqual([90, 1]);
+  });
+
+  test('is unlimited, with a warning, if only the backups are left', async () => {
+    const { world, goTo } = await oldArchive();
+    for (const file of world.files('log')) rmSync(file);
+    const logger = vi.fn();
+    for (const day of [70, 80]) {
+      goTo(day);
+      await archive(world.client, world.directory, { once: true, logger });
+    }
+    expect(world.files('backup')).toHaveLength(6);
+    expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('--keep'), { event: 'archive_retention' });
+  });
+});
