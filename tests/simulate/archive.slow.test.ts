@@ -28,6 +28,14 @@ const cases: Record<string, Choices & { reaches: readonly string[] }> = {
     steps: ['wrongClocks', 'revertDisks', 'migrate', 'wrongClocks'],
     reaches: ['gap', 'migration: drop'],
   },
+  'other options, lost files and copies': {
+    servers: '1 node',
+    codec: 'json',
+    migrations: [],
+    bulkRows: 10,
+    steps: ['loseFiles', 'changeOptions', 'copyDirectory'],
+    reaches: ['lost files', 'other options', 'copy'],
+  },
   'a restore of joinCluster, and expiry': {
     servers: 'joinCluster',
     codec: 'json',

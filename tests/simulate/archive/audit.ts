@@ -26,7 +26,7 @@ const isRepeatedTime = (model: Model, point: Point): boolean =>
 export const mayBeAmbiguous = (model: Model, point: Point): boolean =>
   isRepeatedTime(model, point) || new Set(positionsOf(model, point).map(({ history }) => history)).size > 1;
 
-const rangesWith = ({ ranges }: Status, point: Point): number =>
+export const rangesWith = ({ ranges }: Status, point: Point): number =>
   ranges.filter(
     (range) =>
       distance({ ...range.since, time: +range.since.time }, point) <= 0 &&
@@ -236,6 +236,7 @@ export async function audit(world: World): Promise<FeedEvent[]> {
   await (draw.chance(0.5) ? checkEarlyCalls(world, draw, {}, feed) : checkEarlyCalls(world, draw, selection, selected));
 
   const status = await reader.status();
+  assert.equal(status.keepMs, model.keepMs, 'wrong retention');
   for (const { cause, index, version } of feed)
     if (version !== undefined)
       assert(rangesWith(status, index) > 0, `no range has the ${cause} at index ${index}: ${JSON.stringify(status)}`);

@@ -4,19 +4,19 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { join } from 'node:path';
 import { drawPoint, matchState, mayBeAmbiguous, positionsOf } from './audit.js';
 import type { Draw } from './draw.js';
-import { describe, FeedCheck, type FeedEvent } from './feed-check.js';
+import { describe, type Excuses, FeedCheck, type FeedEvent } from './feed-check.js';
 import { BEGINNING, END } from './model.js';
 import { codeOf, Reader } from './reader.js';
 import type { World } from './world.js';
 
-const excuses = { losses: [{ from: BEGINNING, to: END }], startsBy: END };
+export const excuses: Excuses = { losses: [{ from: BEGINNING, to: END }], startsBy: END };
 
-function corrupt(draw: Draw, path: string): string {
+export function corrupt(draw: Draw, path: string): string {
   const bytes = readFileSync(path);
   const kind = draw.pick(['flip a bit', 'flip a bit', 'delete', 'truncate']);
   // A file starts with its metadata.
   const at = draw.integer(0, draw.pick([Math.min(100, bytes.length), bytes.length, bytes.length]) - 1);
-  if (kind === 'delete') rmSync(path);
+  if (kind === 'delete' || bytes.length === 0) rmSync(path);
   else if (kind === 'truncate') writeFileSync(path, bytes.subarray(0, at));
   else writeFileSync(path, bytes.fill(bytes[at]! ^ (1 << draw.integer(0, 7)), at, at + 1));
   return `${kind} at byte ${at} of ${bytes.length}`;

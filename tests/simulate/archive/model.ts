@@ -73,6 +73,8 @@ export class Model {
   readonly losses: Loss[] = [];
   /** The archive must start at or before this position. The first backup and expiry move it. */
   startsBy: Position = END;
+  /** The retention that the archive must have stored. */
+  keepMs: number = 7 * 86_400_000;
   /** Cursors up to this position may have expired. */
   expired: Position | undefined;
   /** Every member still had the calls after this index when the archiver first started. */

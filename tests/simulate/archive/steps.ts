@@ -2,22 +2,27 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { internalsOf } from '@raft/core/internal';
+import { onTestFinished } from 'vitest';
 import { until } from '../../support/until.js';
 import { JoinedCluster, type Node, NodeCluster } from './cluster.js';
+import { copyDirectory, loseFiles } from './copies.js';
 import { describe } from './feed-check.js';
 import { BEGINNING, compare, END, type Position } from './model.js';
 import { codeOf } from './reader.js';
 import type { Plan, World } from './world.js';
 
 const HOUR_MS = 3_600_000;
-const MONTH_MS = 30 * 24 * HOUR_MS;
+const DAY_MS = 24 * HOUR_MS;
+const MONTH_MS = 30 * DAY_MS;
 
 /** Starts, stops or restarts the archiver, so that each fault meets it in each state. */
 export async function varyArchiver(world: World): Promise<void> {
   const { draw } = world;
   const [stops, starts, backsUp] = [draw.chance(0.5), draw.chance(0.7), draw.chance(0.25)];
+  const options = draw.pick([{}, {}, { keepMs: world.model.keepMs }, { verifyEveryMs: 0 }]);
   if (stops) await world.stopArchiver();
-  if (starts && !world.isArchiving) world.startArchiver(backsUp ? { backupEveryMs: 300 } : {});
+  if (starts && !world.isArchiving) world.startArchiver(backsUp ? { ...options, backupEveryMs: 300 } : options);
 }
 
 async function waitForVersion({ cluster }: World, version: number): Promise<void> {
@@ -229,7 +234,8 @@ async function changeHistory(world: World, { origin, version, keepsUuid, start }
     `the archiver has not noticed another history: ${describe(error)}`,
   );
   if (draw.chance(0.3)) await world.crashArchiver({ accepts: true });
-  assert.ifError(await world.runOnce({ accepts: true }));
+  const accept = /--accept (\S+)$/.exec((error as Error).message)![1];
+  assert.ifError(await world.runOnce(draw.pick([{ accepts: true }, { accept }])));
   await world.catchUp();
 }
 
@@ -266,6 +272,14 @@ async function replaceCluster(world: World): Promise<void> {
   await changeHistory(world, { origin, version, keepsUuid: false, start });
 }
 
+/** `this.now` stalls at the last call's time, so later calls can have an earlier time than `before`. */
+function markSmallStepBack(world: World, before: number): void {
+  const { cluster, model } = world;
+  world.highestTime = Math.max(world.highestTime, before);
+  model.markTime(before);
+  model.markTime(Math.max(cluster.now(), model.calls.at(-1)!.time));
+}
+
 function stepClocks(world: World, stepMs: number): void {
   const { cluster, model } = world;
   assert(cluster instanceof NodeCluster);
@@ -274,9 +288,8 @@ function stepClocks(world: World, stepMs: number): void {
   const after = cluster.now() + stepMs;
   cluster.offsetMs += stepMs;
   if (stepMs > 0) return;
+  if (stepMs >= -5000) return markSmallStepBack(world, before);
   model.markTime(before);
-  // `this.now` stalls after a small step.
-  if (stepMs >= -5000) return model.markTime(Math.max(after, model.calls.at(-1)!.time));
   model.markTime((world.highestTime = after));
   model.repeatedTimes.push({ from: after - 1, to: before });
 }
@@ -301,12 +314,44 @@ async function wrongLeaderClock(world: World): Promise<void> {
   await cluster.stop(cluster.ids, true);
   await startCluster(world, world.model.history.version);
   await world.write();
-  cluster.skewMs.set(await cluster.leader(), draw.pick([HOUR_MS, -HOUR_MS, MONTH_MS]));
+  const leader = await cluster.leader();
+  // The leader knows the other clocks only to within half a round trip, which is long on a busy machine.
+  const errorMs = draw.pick([0, 500, 500]);
+  for (const id of cluster.ids) cluster.skewMs.set(id, errorMs);
+  cluster.skewMs.set(leader, draw.pick([HOUR_MS, -HOUR_MS, MONTH_MS]));
   await world.write();
   await world.stopArchiver();
   assert.ifError(await world.runOnce({ backupEveryMs: 0 }));
+  // So the cluster's time can step back when the leader's clock is right again.
+  let before: number | undefined;
+  const logTime = (): number | undefined => {
+    const node = cluster.nodes.find((each) => each.status().role === 'leader');
+    return node && internalsOf(node)?.appliedLog()?.time();
+  };
+  await until(() => (before = logTime()) !== undefined, "the leader's time");
   cluster.skewMs.clear();
+  markSmallStepBack(world, Math.max(Math.floor(before!), cluster.now()));
   await world.write();
+}
+
+/** The history becomes older than the default retention, by every clock. Runs with other options must not delete any of it. */
+async function changeOptions(world: World): Promise<void> {
+  const { draw, model } = world;
+  await world.stopArchiver();
+  model.keepMs = draw.pick([model.keepMs + 3 * MONTH_MS, model.keepMs + 3 * MONTH_MS, Infinity]);
+  if (draw.chance(0.3)) await world.crashArchiver({ once: true, keepMs: model.keepMs });
+  assert.ifError(await world.runOnce({ keepMs: model.keepMs, backupEveryMs: 0 }));
+
+  const { now } = Date;
+  Date.now = () => now() + 10 * DAY_MS;
+  onTestFinished(() => void (Date.now = now));
+  stepClocks(world, 10 * DAY_MS);
+  await world.write();
+  for (const options of draw.shuffle([{}, { accepts: true }, { groupReadable: true, backupEveryMs: 0 }]))
+    assert.ifError(await world.runOnce(options));
+  const error = await world.runOnce({ keepMs: draw.pick([1, 360_000, 7 * DAY_MS]) });
+  assert.equal(codeOf(error), 'RAFT_INVALID_ARGUMENT', `a shorter retention was not refused: ${describe(error)}`);
+  world.count('other options');
 }
 
 async function expire(world: World): Promise<void> {
@@ -320,8 +365,10 @@ async function expire(world: World): Promise<void> {
   await world.write();
   const [expired, startsBy] = [model.expired, model.startsBy];
   model.expired = END;
-  if (draw.chance(0.3)) await world.crashArchiver({ once: true, keepMs, backupEveryMs: 0 });
-  assert.ifError(await world.runOnce({ keepMs, backupEveryMs: 0 }));
+  const options = { keepMs, deleteOlder: !erases, backupEveryMs: 0 };
+  if (draw.chance(0.3)) await world.crashArchiver({ ...options, once: true });
+  assert.ifError(await world.runOnce(options));
+  if (!erases) assert.ifError(await world.runOnce({ keepMs: model.keepMs }));
 
   const limit = Date.now() - keepMs;
   const kept = erases ? undefined : model.calls.find(({ realTime }) => realTime > limit);
@@ -343,13 +390,16 @@ async function expire(world: World): Promise<void> {
 }
 
 export const steps = {
+  changeOptions,
   compactAll,
   compactOften,
   compactSaved,
   compactSome,
+  copyDirectory,
   crashArchiver,
   expire,
   killLeader,
+  loseFiles,
   migrate,
   partition,
   replaceCluster,
@@ -363,5 +413,5 @@ export type StepName = keyof typeof steps;
 export const unsupportedSteps: Record<Plan['servers'], readonly StepName[]> = {
   '3 nodes': [],
   '1 node': ['compactSome', 'wrongLeaderClock'],
-  joinCluster: ['compactSome', 'wrongLeaderClock', 'killLeader', 'partition', 'wrongClocks'],
+  joinCluster: ['compactSome', 'wrongLeaderClock', 'killLeader', 'partition', 'wrongClocks', 'changeOptions'],
 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { acceptCluster, archive } from '@raft/archive';
+import { acceptCluster, archive, type ArchiveOptions } from '@raft/archive';
 import type { Logger } from '@raft/core';
 import { until } from '../../support/until.js';
 import { define, type Definition, drawOperation, MARKED_KEY, type Operation, type Releases } from './application.js';
@@ -20,10 +20,7 @@ export interface Plan extends Releases {
   readonly passesDefinition: boolean;
 }
 
-export interface ArchiverOptions {
-  readonly once?: boolean;
-  readonly keepMs?: number;
-  readonly backupEveryMs?: number;
+export interface ArchiverOptions extends Omit<ArchiveOptions, 'signal' | 'logger'> {
   /** Calls `acceptCluster` instead of `archive`. */
   readonly accepts?: boolean;
   /** Another archive than the one that the consumers follow. */
