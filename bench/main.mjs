@@ -20,6 +20,7 @@ const benchmarks = {
   table: 'throughput and latency by number of callers, compared with another commit, TLS or etcd',
   library: 'writes and reads of the three kinds of definitions and raw bytes, compared with hashicorp/raft',
   values: 'CPU time of a command on one value, by its shape and size, compared with JSON.stringify',
+  survey: 'CPU time of each feature through each interface, compared with a Map of JSON texts and SQLite',
   transfers: 'transactions on tables through connect(), compared with replicated PostgreSQL',
   viewers: 'writes per second, event-loop pauses and stale results under thousands of subscriptions',
   coordination: 'lock handoffs, compared with etcd and Redis',

@@ -30,6 +30,24 @@ export const toggle = (description) => ({ description, fallback: false, parse: (
 /** @type {(placeholder: string, description: string) => Flag<string | undefined>} */
 export const text = (placeholder, description) => ({ description, fallback: undefined, placeholder, parse: String });
 
+/**
+ * The default matches everything.
+ * @type {(description: string) => Flag<string>}
+ */
+export const pattern = (description) => ({
+  description,
+  fallback: '',
+  placeholder: 'REGEX',
+  expected: 'a regular expression',
+  parse(argument) {
+    try {
+      return new RegExp(argument).source;
+    } catch {
+      return undefined;
+    }
+  },
+});
+
 /** @type {(fallback: number, description: string) => Flag<number>} */
 export const count = (fallback, description) => ({
   description,
