@@ -44,13 +44,15 @@ export class ByteQueue {
 
   /** Releases the bytes before `position`. Later appends overwrite them. */
   discard(position: number): void {
-    while (position - this.#base >= chunkBytes) {
-      const chunk = this.#chunks.shift()!;
+    const count = Math.floor((position - this.#base) / chunkBytes);
+    if (count <= 0) return;
+    // Each removal moves the rest of the array, so remove all chunks of a large value together.
+    for (const chunk of this.#chunks.splice(0, count)) {
       if (this.#base >= this.#sharedEnd) this.#spare.push(chunk);
       this.#base += chunkBytes;
-      // Keep enough to absorb changes of different sizes, and give the rest back when the queue shrinks.
-      while (this.#spare.length > 1 + this.#chunks.length / 8) this.#spare.pop();
     }
+    // Keep enough to absorb changes of different sizes, and give the rest back when the queue shrinks.
+    while (this.#spare.length > 1 + this.#chunks.length / 8) this.#spare.pop();
   }
 
   /** Returns a queue that keeps the current bytes without copying them. Do not append to it. */
