@@ -17,7 +17,7 @@ const memory = new Uint8Array(8);
 type Twist = (target: object, other: object) => unknown;
 
 /** Each gives an object a detail that needs a mark, or that cannot be encoded. */
-const twists: Twist[] = [
+export const twists: Twist[] = [
   (target, other) => put(target, other),
   (target, other) => put(target, other),
   Object.freeze,

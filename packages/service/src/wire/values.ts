@@ -1,5 +1,5 @@
 import { type Codec, CommandRejectedError, InvalidArgumentError, type StateMachineCodecs } from '@raft/core';
-import { isBytes } from '@raft/core/internal';
+import { isBytes, shortcutsOf } from '@raft/core/internal';
 import { detached } from '../detached.js';
 
 /** The contents of an optional bytes field. */
@@ -37,6 +37,16 @@ export class ValueFormat {
     throw new InvalidArgumentError(
       `cannot encode the ${this.#what}: the state machine needs a ${this.#codecName} that returns a Uint8Array`,
     );
+  }
+
+  /** Like `encode`. `isCopy` says that the value comes straight from a definition, which has validated it. */
+  encodeResult(value: unknown, isCopy: boolean): Uint8Array | null {
+    return (isCopy ? shortcutsOf(this.#codec)?.encodeCopy?.(value) : undefined) ?? this.encode(value);
+  }
+
+  /** Decodes a value and encodes it again, if that is certain to succeed and the value is not deeply nested. */
+  tryRecode(bytes: Uint8Array): { readonly value: unknown; readonly bytes: Uint8Array } | undefined {
+    return shortcutsOf(this.#codec)?.recode?.(bytes);
   }
 
   /** Throws {@link InvalidArgumentError}. */

@@ -1,5 +1,5 @@
 import { MAX_RECURSION } from '../../serializer/limits.js';
-import { MARK } from '../../serializer/marks.js';
+import { isPlainPrimitive } from '../../serializer/marks.js';
 import { isObject, ownKeys } from '../../serializer/objects.js';
 
 /** An object with more keys is copied as a hash table. V8 would otherwise create a hidden class for each key, at twice the cost. */
@@ -37,9 +37,3 @@ export function copyPlainState(value: unknown, seen: Set<object> = new Set(), de
 }
 
 const descriptorOf = Object.getOwnPropertyDescriptor;
-
-function isPlainPrimitive(value: unknown): boolean {
-  if (typeof value === 'string') return !value.startsWith(MARK);
-  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
-  return typeof value === 'boolean' || value === null;
-}

@@ -2,7 +2,9 @@
 export interface Sharing {
   /** Returns a text that only equal queries have, or undefined for a query that must run on its own. */
   readonly keyOf: (query: unknown) => string | undefined;
-  /** Returns the function with which the active version copies a result before it returns one. */
+  /** Whether a built-in codec copies the query's result, so that the result is valid and nothing else refers to it. */
+  readonly returnsCopy: (query: unknown) => boolean;
+  /** Returns a function that copies a result of the active version. No application may have had that result. */
   readonly copier: () => (answer: unknown) => unknown;
 }
 

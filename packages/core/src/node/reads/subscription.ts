@@ -1,6 +1,5 @@
 import type { Clock, Timer } from '../../clock.js';
 import { RaftError } from '../../errors.js';
-import { deepCopy } from '../../serializer/deep-copy.js';
 import { deepEqual } from '../../serializer/deep-equal.js';
 import type { Logger } from '../../logger.js';
 import { guard, logFailure } from '../../util/callbacks.js';
@@ -17,6 +16,7 @@ export interface SubscriptionHost<Answer> {
   /** Calls {@link Subscription.step}, now or in the subscription's turn. */
   schedule(isFirst: boolean): void;
   query(): Answer | Promise<Answer>;
+  copy(value: Answer): Answer;
   listener(value: Answer, previous: Answer | undefined): unknown;
   readonly onError: ((error: unknown) => unknown) | undefined;
 }
@@ -117,7 +117,7 @@ export class Subscription<Answer> implements Work {
     const last = this.#last;
     const hasReportedError = this.#failure !== undefined && this.#host.onError !== undefined;
     if (this.hasEnded || (!hasReportedError && last !== undefined && deepEqual(last.value, value))) return;
-    this.#last = { value: deepCopy(value, new Map()) };
+    this.#last = { value: this.#host.copy(value) };
     void this.#notify(value, last?.value);
   }
 
