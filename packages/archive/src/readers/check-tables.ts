@@ -1,7 +1,6 @@
-import { tableOf } from '@raft/core/internal';
+import { parseRowEntry, tableOf } from '@raft/core/internal';
 import type { Catalog } from '../files/catalog.js';
-import { decode, toRowEntry } from './row-entry.js';
-import type { Selection } from './selection.js';
+import { decode, type Selection } from './selection.js';
 import { readSteps } from './steps.js';
 
 /** Throws for a table that the archive has never had. A deploy can add a table, so the log may have one that no backup lists. */
@@ -9,13 +8,13 @@ export async function checkTables({ backups, directory }: Catalog, selection: Se
   const known = new Set(backups.flatMap(({ tables }) => Object.keys(tables)));
   if (selection.knowsTables(known)) return;
   const newest = backups.at(-1)!;
-  const encoding = { version: newest.version, format: selection.formatOf(newest.version, newest.encoding) };
+  const encoding = selection.encodingOf(newest.version, newest.encoding);
   for await (const steps of readSteps(directory, newest, {})) {
     for (const step of steps) {
       // The next backup has the tables of a new version.
       if (step.kind === 'switch') return;
       if (step.kind === 'command')
-        for (const { id } of toRowEntry(decode(encoding, step.data))?.writes ?? []) known.add(tableOf(id));
+        for (const { id } of parseRowEntry(decode(encoding, step.data))?.writes ?? []) known.add(tableOf(id));
     }
     if (selection.knowsTables(known)) return;
   }

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, type LogIndex } from '@raft/core';
+import { InvalidArgumentError, type LogIndex, RaftError } from '@raft/core';
 import { crc32 } from '@raft/core/internal';
 import type { Selection } from './selection.js';
 
@@ -16,6 +16,13 @@ export interface Cursor {
   readonly next: string;
   readonly offset: number;
 }
+
+export const cursorGone = (directory: string, cause?: Error): RaftError =>
+  new RaftError(
+    'RAFT_HISTORY_GONE',
+    `cannot continue from the cursor in ${directory}: ${cause?.message ?? 'it has expired, or is from another archive'}; discard the rows that you have read, and start without a cursor`,
+    { cause },
+  );
 
 export class CursorFormat {
   readonly #scope: string;

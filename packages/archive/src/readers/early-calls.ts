@@ -1,12 +1,26 @@
-import { applyChange, isPatch, keyOf, LogTime, tableOf } from '@raft/core/internal';
+import type { LogIndex } from '@raft/core';
+import { applyChange, isPatch, keyOf, LogTime, parseRowEntry, type RowWrite, tableOf } from '@raft/core/internal';
 import { VALUES } from '../files/backup-file.js';
-import type { Backup } from '../files/format.js';
-import { type Encoding, toRowEntry } from './row-entry.js';
-import { type AnyChange, changeOf } from './rows.js';
-import type { Selection } from './selection.js';
-import { readSteps } from './steps.js';
+import type { Backup, Position } from '../files/format.js';
+import { ByteMap } from './byte-map.js';
+import { type AnyPartialChange, changeOf } from './events.js';
+import type { Period } from './period.js';
+import type { Encoding, Selection } from './selection.js';
+import { readSteps, type Step } from './steps.js';
 
-export type AnyPartialChange = AnyChange & { readonly patch?: unknown };
+export interface EarlyCall extends Position {
+  readonly call: readonly unknown[];
+  readonly partial: readonly AnyPartialChange[];
+}
+
+export interface EarlyStart {
+  /** The first backup ahead. The log does not tell which version its first entries have, so the reader assumes this one's codec. */
+  readonly backup: Backup;
+  /** From `firstTime`. */
+  readonly time: number;
+  /** The consumer has had the calls up to this index. */
+  readonly after: LogIndex;
+}
 
 /** Compaction may have separated the oldest calls from their time entry. The next time is then the closest that is known. */
 export async function firstTime(directory: string, backup: Backup): Promise<number> {
@@ -30,55 +44,71 @@ function isRowChange(change: unknown): boolean {
 
 /** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */
 export class EarlyCalls {
-  readonly time: LogTime = new LogTime();
+  /** Where the calls have a gap within the period. */
+  gap: Position | undefined;
   readonly #selection: Selection;
-  readonly #known = new Map<string, Uint8Array>();
+  readonly #period: Period;
+  readonly #after: LogIndex;
+  readonly #time = new LogTime();
+  #known = new ByteMap();
   #encoding: Encoding | undefined;
 
-  /** The log does not tell which version its first entries have, so this assumes the codec of the `backup` that follows them. */
-  constructor(selection: Selection, { encoding, version }: Backup, time: number) {
-    this.time.restore(time);
+  constructor(selection: Selection, period: Period, { after, backup, time }: EarlyStart) {
     this.#selection = selection;
-    this.switchTo(version, encoding);
+    this.#period = period;
+    this.#after = after;
+    this.#time.restore(time);
+    this.#switchTo(backup);
   }
 
-  switchTo(version: number, encoding: string | undefined): void {
-    this.#known.clear();
-    this.#encoding =
-      encoding === undefined || encoding === VALUES
-        ? undefined
-        : { version, format: this.#selection.formatOf(version, encoding) };
+  /** Returns the step's call, if it has changed a selected row. */
+  pass(step: Step, history: number): EarlyCall | undefined {
+    if (step.kind === 'command') return this.#apply(step.index, step.data);
+    if (step.kind === 'switch') this.#switchTo(step);
+    else if (step.kind === 'time') {
+      this.#time.record(step.index, step.time);
+      this.#time.endBatch(step.index);
+      if (this.#period.isBefore(step, history)) this.gap = undefined;
+    }
+    return undefined;
   }
 
-  forget(): void {
-    this.#known.clear();
+  /** The archive lacks the entries after `index`. */
+  lose(index: LogIndex, history: number): void {
+    const position = { index, time: this.#time.now };
+    if (!this.#period.isComplete(position, history)) this.gap ??= position;
+    this.#known = new ByteMap();
   }
 
-  /** Returns undefined for an entry of a version that logged commands, had no tables, or had another codec. */
-  apply(data: Uint8Array): { readonly call: readonly unknown[]; readonly partial: AnyPartialChange[] } | undefined {
-    const format = this.#encoding?.format;
+  #switchTo({ encoding, version }: { readonly version: number; readonly encoding: string | undefined }): void {
+    this.#known = new ByteMap();
+    const hasRows = encoding !== undefined && encoding !== VALUES;
+    this.#encoding = hasRows ? this.#selection.encodingOf(version, encoding) : undefined;
+  }
+
+  /** Skips an entry of a version that logged commands, had no tables, or had another codec. */
+  #apply(index: LogIndex, data: Uint8Array): EarlyCall | undefined {
+    const encoding = this.#encoding;
     let entry;
     try {
-      entry = toRowEntry(format?.decode(data));
+      entry = parseRowEntry(encoding?.format.decode(data));
     } catch {
       return undefined;
     }
-    if (entry === undefined || format === undefined) return undefined;
-    if (!entry.writes.every(({ change }) => isRowChange(change))) return undefined;
-    const partial: AnyPartialChange[] = [];
-    for (const { change, id } of entry.writes) {
-      if (!this.#selection.selects(id)) continue;
-      const bytes = this.#known.get(id);
-      const before = bytes && (format.decode(bytes) as object);
-      if (before === undefined && isPatch(change)) {
-        partial.push({ table: tableOf(id), key: keyOf(id), patch: change });
-        continue;
-      }
-      const after = applyChange(before, change) as object | undefined;
-      if (after === undefined) this.#known.delete(id);
-      else this.#known.set(id, format.encode(after, 'row'));
-      partial.push(changeOf(id, before, after));
-    }
-    return { call: entry.call, partial };
+    if (entry === undefined || !entry.writes.every(({ change }) => isRowChange(change))) return undefined;
+    const partial = entry.writes
+      .filter(({ id }) => this.#selection.selects(id))
+      .map((write) => this.#write(write, encoding!));
+    if (partial.length === 0 || index <= this.#after) return undefined;
+    return { index, time: this.#time.now, call: entry.call, partial };
+  }
+
+  #write({ change, id }: RowWrite, { format }: Encoding): AnyPartialChange {
+    const bytes = this.#known.get(id);
+    const before = bytes && (format.decode(bytes) as object);
+    if (before === undefined && isPatch(change)) return { table: tableOf(id), key: keyOf(id), patch: change };
+    const after = applyChange(before, change) as object | undefined;
+    this.#known.set(id, after && format.encode(after, 'row'));
+    return changeOf(id, before, after);
   }
 }

@@ -4,30 +4,17 @@ import {
   crc32,
   deepEqual,
   isPatch,
-  keyOf,
   LogTime,
+  parseRowEntry,
   PatchMismatchError,
-  tableOf,
+  type RowWrite,
 } from '@raft/core/internal';
 import type { BackupContents, BackupVisitor, StateHeader } from '../files/backup-file.js';
 import { Digests } from '../files/digests.js';
 import type { Backup } from '../files/format.js';
 import { ByteMap } from './byte-map.js';
-import { decode, type Encoding, type RowWrite, toRowEntry } from './row-entry.js';
-import type { Selection } from './selection.js';
-
-export interface AnyChange {
-  readonly table: string;
-  readonly key: string;
-  readonly before?: object;
-  readonly after?: object;
-}
-
-export function changeOf(id: string, before: object | undefined, after: object | undefined): AnyChange {
-  const [table, key] = [tableOf(id), keyOf(id)];
-  if (before === undefined) return after === undefined ? { table, key } : { table, key, after };
-  return after === undefined ? { table, key, before } : { table, key, before, after };
-}
+import { type AnyChange, changeOf } from './events.js';
+import { decode, type Encoding, type Selection } from './selection.js';
 
 const isSame = (a: Buffer | undefined, b: Uint8Array | undefined): boolean => (a && b ? a.equals(b) : a === b);
 
@@ -50,7 +37,7 @@ export class Rows {
     const rows = new Rows(selection);
     rows.#contents = await read({
       header({ encoding, time, version }: StateHeader) {
-        rows.#encoding = { version, format: selection.formatOf(version, encoding) };
+        rows.#encoding = selection.encodingOf(version, encoding);
         rows.time.restore(time);
       },
       row(id, bytes) {
@@ -93,7 +80,7 @@ export class Rows {
   }
 
   switchTo(version: number, encoding: string): void {
-    const next = { version, format: this.#selection.formatOf(version, encoding) };
+    const next = this.#selection.encodingOf(version, encoding);
     this.#switched = { encoding: next, written: this.#switched?.written ?? new Map(), since: new Set() };
   }
 
@@ -107,7 +94,7 @@ export class Rows {
   ): { readonly call: readonly unknown[]; readonly changes: AnyChange[] } | undefined {
     const switched = this.#switched;
     const encoding = switched?.encoding ?? this.#encoding;
-    const entry = toRowEntry(decode(encoding, data));
+    const entry = parseRowEntry(decode(encoding, data));
     const updates = entry?.writes
       .filter(({ id }) => this.#selection.keeps(id))
       .map((write) => this.#update(write, encoding));

@@ -17,6 +17,12 @@ export interface SelectionOptions<Rows, Name> {
   readonly key?: string | undefined;
 }
 
+/** One version's codec. */
+export interface Encoding {
+  readonly version: number;
+  readonly format: Format;
+}
+
 /** The rows that a reader has asked for, and how to decode them. */
 export class Selection {
   readonly tables: readonly string[] | undefined;
@@ -62,7 +68,11 @@ export class Selection {
   }
 
   /** `encoding` is undefined for tables that log commands, whose backups do not name their codec. */
-  formatOf(version: number, encoding: string | undefined): Format {
+  encodingOf(version: number, encoding: string | undefined): Encoding {
+    return { version, format: this.#formatOf(version, encoding) };
+  }
+
+  #formatOf(version: number, encoding: string | undefined): Format {
     if (encoding === 'json' || encoding === 'structured')
       return formatOf(encoding === 'json' ? undefined : structuredCodec());
     const model = this.#chain.find(({ definition }) => (definition.version ?? 0) >= version) ?? this.#chain.at(-1);
@@ -84,7 +94,16 @@ function chainOf(stateMachine: (() => unknown) | undefined): ReturnType<typeof c
   throw new InvalidArgumentError('stateMachine must be the result of defineTables');
 }
 
-export const needsCodec = (version: number): InvalidArgumentError =>
+export function decode({ format, version }: Encoding, bytes: Uint8Array): unknown {
+  try {
+    return format.decode(bytes);
+  } catch {
+    // The checksums have been verified, so the codec is wrong. Its error may quote a row.
+    throw needsCodec(version);
+  }
+}
+
+const needsCodec = (version: number): InvalidArgumentError =>
   new InvalidArgumentError(
     `cannot decode the rows of version ${version}: they need its custom codec; use @raft/archive, and pass a stateMachine with that codec`,
   );

@@ -1,9 +1,10 @@
-import { type LogIndex, RaftError, StorageError } from '@raft/core';
+import { type LogIndex, StorageError } from '@raft/core';
 import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
-import { fileError, ignoreMissing } from '../files/errors.js';
-import { type Backup, listNumbers, type Page, pathOf, type Position, type Segment } from '../files/format.js';
+import { fileError } from '../files/errors.js';
+import { type Backup, type Page, pathOf, type Position, type Segment } from '../files/format.js';
 import { SegmentReader } from '../files/segment-file.js';
 import { pause } from '../pause.js';
+import { SegmentFinder } from './segment-finder.js';
 
 export type Step =
   | RowLogEntry
@@ -28,13 +29,10 @@ export interface StepOptions {
 /** The steps of a whole page would live long enough to reach the old generation of the heap. */
 const BATCH_STEPS = 64;
 const FOLLOW_MS = 50;
-const LIST_MS = 1000;
 /** A tool that copies an archive may finish the files in any order. A follower waits this long before it declares one lost. */
 const COPY_WAIT_MS = 10_000;
 
-/**
- * Yields what follows the backup `start`, or everything, in log order.
- */
+/** Yields what follows the backup `start`, or everything, in log order. */
 export function readSteps(
   directory: string,
   start: Backup | undefined,
@@ -46,7 +44,10 @@ export function readSteps(
 class StepReader {
   readonly #directory: string;
   readonly #options: StepOptions;
-  #archiveId: string | undefined;
+  readonly #segments: SegmentFinder;
+  /** The current segment, and the index that its next page follows. */
+  #reader: SegmentReader | undefined;
+  #pageStart: LogIndex = 0;
   #history: number | undefined;
   /** The steps have reached this index, this segment and this backup. */
   #index: LogIndex;
@@ -54,13 +55,14 @@ class StepReader {
   #backupNumber: number;
   /** Why the last segment has ended early. */
   #error: Error | undefined;
-  #listsAt = 0;
+  #copyDeadline: number | undefined;
   #upcoming: Backup[] = [];
   #steps: Step[] = [];
 
   constructor(directory: string, start: Backup | undefined, options: StepOptions) {
     this.#directory = directory;
     this.#options = options;
+    this.#segments = new SegmentFinder(directory, options.follow === true);
     this.#history = start?.history;
     this.#index = start?.index ?? 0;
     this.#number = (start?.number ?? 1) - 1;
@@ -68,67 +70,53 @@ class StepReader {
   }
 
   async *run(): AsyncGenerator<Step[], void> {
-    let reader: SegmentReader | undefined;
-    let after = 0;
-    let stuckAt: number | undefined;
+    const { follow, signal } = this.#options;
     try {
-      while (this.#options.signal?.aborted !== true) {
+      while (signal?.aborted !== true) {
         // Look first: once the next segment exists, the current one is complete.
-        const next = await this.#segmentAfter(this.#number, (error) => this.#fail(error));
-        for (let page; reader !== undefined && (page = await this.#read(reader)) !== undefined; after = page.index) {
-          yield* this.#stepsOf(after, page);
-          if (this.#options.signal?.aborted) return;
-        }
-        if (next === undefined && this.#error !== undefined) {
-          // The archiver may still replace what is missing, so a later reader may get further.
-          yield [{ kind: 'gap', index: this.#index, error: this.#error }];
-          this.#error = undefined;
-          await reader?.close();
-          reader = undefined;
-        }
-        const isCopying = next !== undefined && this.#error === undefined && this.#isLostBefore(next);
-        stuckAt = isCopying ? (stuckAt ?? performance.now()) : undefined;
-        const waits = this.#options.follow === true && performance.now() - (stuckAt ?? -Infinity) < COPY_WAIT_MS;
-        if (next !== undefined && !waits && (await this.#enter(next))) {
-          await reader?.close();
-          reader = undefined;
-          reader = await SegmentReader.open(this.#directory, next.number).catch((error: unknown) => this.#fail(error));
-          [after, stuckAt] = [next.start.index, undefined];
-          yield this.#steps.splice(0);
-        } else if (this.#options.follow === true) await pause(FOLLOW_MS, this.#options.signal);
+        const next = await this.#segments.after(this.#number, (error) => this.#fail(error));
+        yield* this.#readPages();
+        if (signal?.aborted) return;
+        if (next === undefined) yield* this.#reportError();
+        const waits = this.#waitsForCopy(next);
+        if (next !== undefined && !waits && (await this.#enter(next))) yield this.#steps.splice(0);
+        else if (follow === true) await pause(FOLLOW_MS, signal);
         else return;
       }
     } finally {
-      await reader?.close();
+      await this.#close();
     }
   }
 
-  /** Resolves with the first later segment that has a valid header. */
-  async #segmentAfter(current: number, onError: (error: unknown) => undefined): Promise<Segment | undefined> {
-    const read = async (number: number): Promise<Segment | undefined> => {
-      const reader = await SegmentReader.open(this.#directory, number).catch((error: unknown) => {
-        this.#listsAt = 0;
-        return onError(error);
-      });
-      await reader?.close();
-      return reader?.segment;
-    };
-    // A directory can have thousands of segments, so list it only if the next number is unusable, and not at every poll.
-    const next = await read(current + 1);
-    if (next !== undefined || (this.#options.follow === true && performance.now() < this.#listsAt)) return next;
-    const numbers = (await listNumbers(this.#directory, 'log').catch(ignoreMissing)) ?? [];
-    // The newest segment never expires.
-    if ((numbers.at(-1) ?? 0) < current) throw this.#replaced();
-    for (const number of numbers) {
-      const segment = number > current ? await read(number) : undefined;
-      if (segment !== undefined) return segment;
+  /** Yields what the current segment has gained. */
+  async *#readPages(): AsyncGenerator<Step[], void> {
+    while (this.#options.signal?.aborted !== true) {
+      const page = await this.#reader?.next().catch((error: unknown) => this.#fail(error));
+      if (page === undefined) return;
+      yield* this.#stepsOf(page);
+      this.#pageStart = page.index;
     }
-    this.#listsAt = performance.now() + LIST_MS;
-    return undefined;
   }
 
-  #read(reader: SegmentReader): Promise<Page | undefined> {
-    return reader.next().catch((error: unknown) => this.#fail(error));
+  /** Ends a newest segment that is corrupt. The archiver may still replace what is missing, so a follower keeps waiting. */
+  async *#reportError(): AsyncGenerator<Step[], void> {
+    if (this.#error === undefined) return;
+    yield [{ kind: 'gap', index: this.#index, error: this.#error }];
+    this.#error = undefined;
+    await this.#close();
+  }
+
+  /** Whether to give a tool that copies the archive more time for the entries before `next`. */
+  #waitsForCopy(next: Segment | undefined): boolean {
+    const isIncomplete = next !== undefined && this.#error === undefined && this.#isLostBefore(next);
+    this.#copyDeadline = isIncomplete ? (this.#copyDeadline ?? performance.now() + COPY_WAIT_MS) : undefined;
+    return this.#options.follow === true && performance.now() < (this.#copyDeadline ?? -Infinity);
+  }
+
+  async #close(): Promise<void> {
+    const reader = this.#reader;
+    this.#reader = undefined;
+    await reader?.close();
   }
 
   #fail(error: unknown): undefined {
@@ -140,11 +128,22 @@ class StepReader {
     return history === this.#history && previous !== undefined && previous.index > this.#index;
   }
 
-  /** Resolves with false if the segment's backup is still in progress. */
+  /** Moves on to `segment`. Resolves with false if its backup is still in progress. */
   async #enter(segment: Segment): Promise<boolean> {
-    if (segment.archiveId !== (this.#archiveId ??= segment.archiveId)) throw this.#replaced();
-    const backups = this.#options.hasBackups === true ? await this.#backupsFor(segment) : [];
+    this.#segments.checkArchive(segment);
+    const backups =
+      this.#options.hasBackups === true ? await this.#segments.backupsOf(segment, this.#backupNumber) : [];
     if (backups === undefined) return false;
+    this.#addStepsBefore(segment, backups);
+    [this.#number, this.#pageStart] = [segment.number, segment.start.index];
+    this.#error = this.#copyDeadline = undefined;
+    await this.#close();
+    this.#reader = await SegmentReader.open(this.#directory, this.#number).catch((error: unknown) => this.#fail(error));
+    return true;
+  }
+
+  /** Adds the gaps and the backups between the current position and the start of `segment`. */
+  #addStepsBefore(segment: Segment, backups: readonly Backup[]): void {
     if (segment.history !== this.#history) {
       if (this.#history !== undefined)
         this.#steps.push({ kind: 'gap', index: this.#index, nextHistory: segment.history });
@@ -159,29 +158,6 @@ class StepReader {
       this.#passBackups();
     }
     this.#skipTo(segment.start.index, error);
-    [this.#number, this.#error] = [segment.number, undefined];
-    return true;
-  }
-
-  /** Resolves with the backups that begin or end with `segment` and are still unknown, or with undefined if one is in progress. */
-  async #backupsFor({ backup, number, pendingBackup }: Segment): Promise<Backup[] | undefined> {
-    const backups = backup !== undefined && backup.number > this.#backupNumber ? [backup] : [];
-    if (pendingBackup === undefined || pendingBackup <= this.#backupNumber) return backups;
-    let corruption: Error | undefined;
-    const after = (current: number): Promise<Segment | undefined> =>
-      this.#segmentAfter(current, (error) => void (corruption = fileError(error)));
-    let later = await after(number);
-    while (later?.pendingBackup === pendingBackup) later = await after(later.number);
-    if (later?.backup?.number === pendingBackup) return [...backups, later.backup];
-    // If the header that would tell is corrupt, continue up to it, and report it there.
-    return later === undefined && corruption === undefined && this.#options.follow === true ? undefined : backups;
-  }
-
-  #replaced(): Error {
-    return new RaftError(
-      'RAFT_HISTORY_GONE',
-      `the archive ${this.#directory} was deleted or replaced while it was being read`,
-    );
   }
 
   #missingBefore({ number }: Segment): Error {
@@ -195,8 +171,8 @@ class StepReader {
     this.#index = index;
   }
 
-  *#stepsOf(after: LogIndex, { entries, index, time }: Page): Generator<Step[], void> {
-    for (const entry of decodeRowLog(after, entries)) {
+  *#stepsOf({ entries, index, time }: Page): Generator<Step[], void> {
+    for (const entry of decodeRowLog(this.#pageStart, entries)) {
       // A segment begins before its backup, and the archiver repeats the entries of a corrupt one.
       if (entry.index <= this.#index) continue;
       this.#index = entry.index - 1;
