@@ -15,7 +15,7 @@ it('agrees with a Map while values grow, shrink and are deleted', () => {
     if (value === undefined) model.delete(key);
     else model.set(key, value);
     if (step % 200 > 0) continue;
-    expect([...map.keys()]).toEqual([...model.keys()]);
+    expect([...map.keys()]).toEqual([...model.keys()].sort());
     expect([...model].filter(([each, bytes]) => !bytes.equals(map.get(each)!)).map(([each]) => each)).toEqual([]);
   }
 });
@@ -29,4 +29,21 @@ it('reclaims the space of replaced values', () => {
   const buffers = new Set([...map.keys()].map((key) => map.get(key)!.buffer));
   // Without compaction, each kept value would hold on to another slab.
   expect(buffers.size).toBeLessThan(10);
+});
+
+it('moves only a few values per write while it reclaims space', () => {
+  const map = new ByteMap();
+  const keys = Array.from({ length: 400 }, (_, n) => `k${n}`);
+  for (const key of keys) map.set(key, Buffer.alloc(20_000));
+  const kept = keys.filter((_, n) => n % 4 === 0);
+  const buffers = (): ArrayBufferLike[] => kept.map((key) => map.get(key)!.buffer);
+  const moved = keys
+    .filter((key) => !kept.includes(key))
+    .map((key) => {
+      const before = buffers();
+      map.set(key, undefined);
+      return buffers().filter((buffer, at) => buffer !== before[at]).length;
+    });
+  expect(Math.max(...moved)).toBeLessThanOrEqual(16);
+  expect(new Set(buffers()).size).toBeLessThan(20);
 });

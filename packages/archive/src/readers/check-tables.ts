@@ -1,5 +1,6 @@
 import { parseRowEntry, tableOf } from '@raft/core/internal';
 import type { Catalog } from '../files/catalog.js';
+import { startPacing } from './pace.js';
 import { decode, type Selection } from './selection.js';
 import { readSteps } from './steps.js';
 
@@ -9,8 +10,10 @@ export async function checkTables({ backups, directory }: Catalog, selection: Se
   if (selection.knowsTables(known)) return;
   const newest = backups.at(-1)!;
   const encoding = selection.encodingOf(newest.version, newest.encoding);
+  const pace = startPacing();
   for await (const steps of readSteps(directory, newest, {})) {
     for (const step of steps) {
+      await pace();
       // The next backup has the tables of a new version.
       if (step.kind === 'switch') return;
       if (step.kind === 'command')

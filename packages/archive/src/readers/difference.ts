@@ -17,8 +17,13 @@ export interface Difference {
   readonly cause: Exclude<AnyEvent['cause'], 'call'>;
 }
 
-export function differenceOf(old: Rows | undefined, rows: Rows, backup: Backup, isLost: boolean): Difference {
-  const ids = old === undefined ? rows.ids() : rows === old ? [] : rows.idsChangedSince(old);
+export async function differenceOf(
+  old: Rows | undefined,
+  rows: Rows,
+  backup: Backup,
+  isLost: boolean,
+): Promise<Difference> {
+  const ids = old === undefined ? await rows.ids() : rows === old ? [] : await rows.idsChangedSince(old);
   return { old, rows, backup, ids, cause: causeOf(old, isLost, ids.length > 0) };
 }
 

@@ -8,6 +8,7 @@ import type { EarlyCalls } from './early-calls.js';
 import type { AnyEvent } from './events.js';
 import { type FeedSource, type FeedStart, startOfCursor, startOfPeriod } from './feed-start.js';
 import { loadRows, throwIfAborted } from './load.js';
+import { startPacing } from './pace.js';
 import { Period } from './period.js';
 import type { Point } from './points.js';
 import type { Rows } from './rows.js';
@@ -59,6 +60,7 @@ export class Feed {
   readonly #options: FeedOptions;
   readonly #cursors: CursorFormat;
   readonly #period: Period;
+  readonly #pace = startPacing();
   #mode: Mode = { name: 'early' };
   /** The last backup that the rows have passed, or without rows, the first one ahead. */
   #backup!: Backup;
@@ -110,6 +112,8 @@ export class Feed {
     const { follow, signal } = this.#options;
     for await (const steps of readSteps(this.#directory, from, { follow, signal, hasBackups: true })) {
       for (const step of steps) {
+        const pause = this.#pace();
+        if (pause !== undefined) await pause;
         if (signal?.aborted === true) return;
         if (this.#mode.name === 'resuming') this.#approachCursor(this.#mode, step);
         if (step.kind === 'backup') yield* this.#reachBackup(step.backup);
@@ -156,10 +160,11 @@ export class Feed {
     if (step.kind === 'checked') [this.#checked, this.#hasEnded] = [step, this.#period.isComplete(step, this.#history)];
     else if (step.kind === 'time') rows.passTime(index, step.time);
     else if (step.kind === 'switch') rows.switchTo(step.version, step.encoding!);
-    const applied = step.kind === 'command' ? rows.apply(index, step.data) : null;
+    const reports = name === 'following' && !this.#period.skips({ index, time: rows.time.now }, this.#history);
+    const applied = step.kind === 'command' ? rows.apply(index, step.data, reports) : null;
     if (applied === undefined) this.#becomeLost();
     else this.#index = index;
-    if (name === 'resuming' || !applied?.changes.length) return undefined;
+    if (!applied?.changes.length) return undefined;
     const [time, { version }] = [rows.time.now, rows];
     const cursor = this.#cursors.encode({ backup: this.#backup.id, index, time, next: '', offset: 0 });
     const { call, changes } = applied;
@@ -198,7 +203,8 @@ export class Feed {
     const isNextAhead = this.#source.catalog.backups.some(({ id, number }) => id === next && number > backup.number);
     if (offset > 0 && !isNextAhead) throw cursorGone(this.#directory);
     // Let later cursors name a backup that was in progress when the consumer passed it.
-    if (backup.number > this.#backup.number && !isLost(mode) && mode.rows.matches(backup)) this.#backup = backup;
+    if (backup.number > this.#backup.number && !isLost(mode) && (await mode.rows.matches(backup)))
+      this.#backup = backup;
   }
 
   // Backups
@@ -207,10 +213,10 @@ export class Feed {
   async *#passBackup(backup: Backup, offset: number): AsyncGenerator<AnyEvent, void> {
     const mode = this.#mode;
     const old = mode.name === 'early' ? undefined : mode.rows;
-    const rows =
-      mode.name !== 'early' && !isLost(mode) && mode.rows.matches(backup) ? mode.rows : await this.#source.load(backup);
+    const isSame = old !== undefined && !isLost(mode) && (await old.matches(backup));
+    const rows = isSame ? old : await this.#source.load(backup);
     if (rows instanceof Error) return this.#skipBackup(backup, rows, offset);
-    const difference = differenceOf(old, rows, backup, isLost(mode));
+    const difference = await differenceOf(old, rows, backup, isLost(mode));
     this.#hasEnded = this.#period.isPast(backup, backup.history);
     // A gap may hide calls before `until`.
     if (this.#hasEnded && difference.cause !== 'gap') return;
@@ -220,6 +226,7 @@ export class Feed {
     if (!this.#period.hasStarted(backup, this.#history)) return;
     for (const event of eventsOf(difference, from, this.#cursors)) {
       yield event;
+      await this.#pace();
       if (this.#options.signal?.aborted === true) return;
     }
   }

@@ -51,6 +51,11 @@ export class Period {
     return (this.#hasStarted ||= !this.isBefore(position, history));
   }
 
+  /** Whether a call at this position neither starts nor ends the feed. */
+  skips(position: Position, history: number): boolean {
+    return !this.#hasStarted && this.isBefore(position, history) && !this.isPast(position, history);
+  }
+
   isPast(position: Position, history: number): boolean {
     return this.#until !== undefined && compareTo(position, history, this.#until) > 0;
   }

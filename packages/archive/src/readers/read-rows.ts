@@ -6,6 +6,7 @@ import { type BackupVisitor, readBackup } from '../files/backup-file.js';
 import { openArchive } from '../files/catalog.js';
 import { checkTables } from './check-tables.js';
 import { throwIfAborted } from './load.js';
+import { startPacing } from './pace.js';
 import { toPoint } from './points.js';
 import { replay, type ReplayOptions } from './replay.js';
 import { Rows } from './rows.js';
@@ -40,7 +41,10 @@ export async function* readRows<Of = AnyRows, Name extends keyof Of & string = k
   const rows = await (isArchive
     ? fromArchive(source, selection, { ...options, at })
     : fromBackup(source, selection, options));
-  for (const id of rows.ids()) {
+  const pace = startPacing();
+  for (const id of await rows.ids()) {
+    const pause = pace();
+    if (pause !== undefined) await pause;
     throwIfAborted(options.signal);
     yield { table: tableOf(id), key: keyOf(id), row: rows.get(id) } as TableRow<Of, Name>;
   }

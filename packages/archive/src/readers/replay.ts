@@ -2,6 +2,7 @@ import { type Catalog, type Range, sizeOf } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import { type Backup, listNumbers, pathOf, type Position } from '../files/format.js';
 import { loadRows, throwIfAborted } from './load.js';
+import { startPacing } from './pace.js';
 import { compare, noRowsAt, type Point, rangeAt, toPoint } from './points.js';
 import type { Rows } from './rows.js';
 import type { Selection } from './selection.js';
@@ -68,8 +69,11 @@ async function applyLog(
     if (at !== undefined && compare({ index, time }, at) >= 0) return done();
     throw noRowsAt(catalog, at, { index, time }, cause);
   };
+  const pace = startPacing();
   for await (const steps of readSteps(catalog.directory, backup, {})) {
     for (const step of steps) {
+      const pause = pace();
+      if (pause !== undefined) await pause;
       if (step.kind === 'gap') return endsEarly(step.error);
       if (typeof at === 'number' && step.index > at) return done();
       if (step.kind === 'switch') {
@@ -85,7 +89,7 @@ async function applyLog(
         time = Math.max(time, step.time - 1);
       } else if (step.kind === 'command') {
         try {
-          rows.apply(step.index, step.data);
+          rows.apply(step.index, step.data, false);
         } catch (error) {
           throw noRowsAt(catalog, at, { index, time }, fileError(error));
         }

@@ -80,7 +80,7 @@ async function* encodeBackup(
   const { commandVersion, encoding, info, version } = rows.contents;
   const { index: _index, bytes: _bytes, ...known } = info;
   const origin = encodeOrigin({ ...(known as BackupOrigin), time: new Date(time).toISOString() });
-  const ids = rows.ids();
+  const ids = await rows.ids();
   function* records(): Generator<[string, Uint8Array | undefined], void> {
     for (const id of ids) yield [id, rows.bytesOf(id)];
   }
