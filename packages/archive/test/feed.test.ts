@@ -2,7 +2,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaceCall } from '../../../tests/support/file-faults.js';
-import { acceptCluster, type ChangesOptions, readChanges } from '../src/index.js';
+import { acceptCluster, archiveStatus, type ChangesOptions, readChanges } from '../src/index.js';
 import { centsShop, longNote } from './shop.js';
 import { archivedWorld, collect, DAY_MS, flipBit, follow, gone, intercept, invalid, World } from './support.js';
 
@@ -79,6 +79,24 @@ test('until fails instead of yielding an incomplete feed', async () => {
   await expect(world.feed({ since: 0, until: early })).rejects.toMatchObject(gone);
   await expect(world.feed({ since: index, until: index - 1 })).rejects.toMatchObject(invalid);
   await expect(world.feed({ since: Date.now() })).rejects.toThrow('looks like a time');
+});
+
+test('since fails once its calls have expired, unless it asks for whatever there is', async () => {
+  const world = await archivedWorld();
+  const [time, index] = [world.moment(), await world.call('put', 'eve', 2)];
+  world.moment();
+  await world.call('remove', 'eve');
+  await world.sync();
+  await world.backUp({ keepMs: 0 });
+  for (const since of [time, index])
+    for (const follow of [false, true])
+      await expect(world.feed({ since, follow, key: 'eve' })).rejects.toMatchObject({
+        ...gone,
+        message: expect.stringContaining('it begins at'),
+      });
+  const start = (await archiveStatus(world.directory)).ranges[0]!.since;
+  for (const since of [0, new Date(0), start.index, start.time])
+    expect(await world.feed({ since })).toEqual(['initial a:->1']);
 });
 
 test('a period before the first backup fails if the log has only a part of it', async () => {
@@ -170,7 +188,9 @@ test('a period before the first backup fails if it has a gap', async () => {
   await world.node.snapshot();
   await world.sync();
   await expect(world.feed({ since, until })).rejects.toThrow('it has a gap');
+  await expect(world.feed({ since })).rejects.toThrow('it has a gap');
   expect(await world.feed({ since, until: beforeGap })).toEqual(['call']);
+  expect(await world.feed({ since: 0 })).toEqual(['call', 'call', 'initial a:->3']);
 });
 
 test('a lost backup after a version switch fails the feed', async () => {
@@ -309,12 +329,11 @@ describe('the calls before the first backup', () => {
 
   test('get the next known time if compaction has removed theirs', async () => {
     const world = await World.start({ retainedEntries: 1 });
-    const since = world.moment();
     await world.call('put', 'a', 1);
     await world.node.snapshot();
     await world.call('put', 'a', 2);
     await world.sync();
-    const events = await world.events({ since });
+    const events = await world.events({ since: 0 });
     expect(events.map(({ call }) => call?.[2])).toEqual([1, 2, undefined]);
     expect(events[0]!.time).toBe(events[1]!.time);
   });

@@ -142,7 +142,7 @@ async function checkInterval(
   const isAfterEnd =
     isMissing && (name === 'until' || point instanceof Date) && distance({ ...end, time: +end.time }, point) < 0;
   const isGone = codeOf(error) === 'RAFT_HISTORY_GONE';
-  if (isGone && isMissing && name === 'until' && distance(feed[0]!, point) > 0) return world.count('missing point');
+  if (isGone && isMissing && distance(feed[0]!, point) > 0) return world.count('missing point');
   if (error !== undefined && !(isGone && isAfterEnd))
     throw new Error(`cannot read the feed with ${describe(options)}`, { cause: error });
   if (isAfterEnd && model.histories.length === 1) assert(isGone, `the feed has ended before ${describe(options)}`);

@@ -55,7 +55,10 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
 > {
   /** Continues after the event with this cursor, which must be from the same `tables` and `key`. */
   readonly after?: string | undefined;
-  /** Starts at this point, unless `after` is set. Without either, the feed starts with the rows of the oldest backup. */
+  /**
+   * Starts at this point, which the archive must still have. Index 0 starts at the oldest call that it has. It has no effect with
+   * `after`. Without either, the feed starts with the rows of the oldest backup.
+   */
   readonly since?: Point | string | undefined;
   /** Ends after this point. A `gap` that crosses it is included. Without `follow`, the archive must reach it. */
   readonly until?: Point | string | undefined;
@@ -68,7 +71,7 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
 /**
  * Yields the committed changes in an archive, in log order. It needs no connection to the cluster.
  *
- * Throws `RAFT_HISTORY_GONE` if the archive lacks `after` or `until`, and `RAFT_STORAGE_CORRUPT` at a corrupt or missing
+ * Throws `RAFT_HISTORY_GONE` if the archive lacks `after`, `since` or `until`, and `RAFT_STORAGE_CORRUPT` at a corrupt or missing
  * file that no later backup replaces.
  *
  * @example

@@ -4,7 +4,7 @@ import { VALUES } from '../files/backup-file.js';
 import type { Backup, Position } from '../files/format.js';
 import { ByteMap } from './byte-map.js';
 import { type AnyPartialChange, changeOf } from './events.js';
-import type { Period } from './period.js';
+import { earlyGapError, type Period } from './period.js';
 import type { Encoding, Selection } from './selection.js';
 import { readSteps, type Step } from './steps.js';
 
@@ -44,14 +44,14 @@ function isRowChange(change: unknown): boolean {
 
 /** Reads the calls before the oldest backup. A row is known only once one of these calls has logged it whole. */
 export class EarlyCalls {
-  /** Where the calls have a gap within the period. */
-  gap: Position | undefined;
   readonly #selection: Selection;
   readonly #period: Period;
   readonly #after: LogIndex;
   readonly #time = new LogTime();
   #known = new ByteMap();
   #encoding: Encoding | undefined;
+  /** Where the calls have a gap within the period. */
+  #gap: Position | undefined;
 
   constructor(selection: Selection, period: Period, { after, backup, time }: EarlyStart) {
     this.#selection = selection;
@@ -68,7 +68,7 @@ export class EarlyCalls {
     else if (step.kind === 'time') {
       this.#time.record(step.index, step.time);
       this.#time.endBatch(step.index);
-      if (this.#period.isBefore(step, history)) this.gap = undefined;
+      if (this.#period.isBefore(step, history)) this.#gap = undefined;
     }
     return undefined;
   }
@@ -76,8 +76,12 @@ export class EarlyCalls {
   /** The archive lacks the entries after `index`. */
   lose(index: LogIndex, history: number): void {
     const position = { index, time: this.#time.now };
-    if (!this.#period.isComplete(position, history)) this.gap ??= position;
+    if (!this.#period.isComplete(position, history)) this.#gap ??= position;
     this.#known = new ByteMap();
+  }
+
+  checkComplete(): void {
+    if (this.#gap !== undefined) throw earlyGapError(this.#gap);
   }
 
   #switchTo({ encoding, version }: { readonly version: number; readonly encoding: string | undefined }): void {

@@ -89,9 +89,8 @@ export class Feed {
     if (start.kind === 'initial') yield* this.#passBackup(start.backup, start.offset);
     if (!this.#hasEnded) yield* this.#passSteps(from);
     if (signal?.aborted === true) return;
-    const gap = this.#mode.name === 'early' ? this.#mode.calls?.gap : undefined;
     if (!this.#hasEnded) this.#period.checkEnd(this.#checked);
-    else if (gap !== undefined) throw this.#period.gapAfter(gap);
+    else if (this.#mode.name === 'early') this.#mode.calls?.checkComplete();
   }
 
   /** Returns the backup that the steps follow, or undefined for all steps. */
@@ -212,6 +211,8 @@ export class Feed {
   /** Yields the difference to `backup`, of which the consumer has `offset` rows. */
   async *#passBackup(backup: Backup, offset: number): AsyncGenerator<AnyEvent, void> {
     const mode = this.#mode;
+    // The `initial` rows would hide a row that was created and deleted in the gap.
+    if (mode.name === 'early' && this.#period.needsCallsBefore(backup, backup.history)) mode.calls?.checkComplete();
     const old = mode.name === 'early' ? undefined : mode.rows;
     const isSame = old !== undefined && !isLost(mode) && (await old.matches(backup));
     const rows = isSame ? old : await this.#source.load(backup);

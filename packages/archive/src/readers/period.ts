@@ -73,10 +73,16 @@ export class Period {
     if (this.isPast(first, history)) throw noChangesAt(this.#until!.point, `it begins at ${describePosition(first)}`);
   }
 
-  /** Throws if the period begins before `first`. Index 0 asks for whatever there is. */
-  checkSince(first: Position): void {
-    const since = this.#since?.point ?? 0;
-    if (since !== 0 && compare(first, since) > 0) throw noChangesAt(since, `it begins at ${describePosition(first)}`);
+  /** Whether the period needs calls from before this position. Index 0 and the start of 1970 ask only for whatever there is. */
+  needsCallsBefore(position: Position, history: number): boolean {
+    const since = this.#since;
+    return since !== undefined && Number(since.point) > 0 && compareTo(position, history, since) > 0;
+  }
+
+  /** Throws if the period begins before `first`, where the archive begins. */
+  checkSince(first: Position, history: number): void {
+    if (this.needsCallsBefore(first, history))
+      throw noChangesAt(this.#since!.point, `it begins at ${describePosition(first)}; ${READ_ALL}`);
   }
 
   /** Throws if the archive ends before `until`, or before a time in `since`. The next index is a normal `since` for a poll. */
@@ -92,11 +98,16 @@ export class Period {
           `it ends at ${describePosition(end)}; to wait for new changes, use follow or a cursor`,
         );
   }
-
-  gapAfter(position: Position): RaftError {
-    return noChangesAt(this.#until!.point, `it has a gap after ${describePosition(position)}`);
-  }
 }
+
+const READ_ALL = 'for all calls that it has, set since to index 0 (--since index:0)';
+
+/** For a gap before the oldest backup, which no event can report. */
+export const earlyGapError = (position: Position): RaftError =>
+  new RaftError(
+    'RAFT_HISTORY_GONE',
+    `the archive does not have all changes of this period: it has a gap after ${describePosition(position)}; start later, or end earlier`,
+  );
 
 const noChangesAt = (point: Point, reason: string): RaftError =>
   new RaftError('RAFT_HISTORY_GONE', `the archive does not have the changes at ${describePoint(point)}: ${reason}`);
