@@ -267,8 +267,9 @@ describe('cursors', () => {
     const [world, other] = [await archivedWorld(), await archivedWorld()];
     const { cursor: after } = (await world.events())[0]!;
     await expect(other.events({ after })).rejects.toMatchObject(gone);
-    await expect(world.events({ after, key: 'a' })).rejects.toMatchObject(invalid);
-    await expect(world.events({ after, tables: ['orders'] })).rejects.toMatchObject(invalid);
+    await expect(world.events({ after, key: 'a' })).rejects.toMatchObject(gone);
+    await expect(world.events({ after, tables: ['orders'] })).rejects.toMatchObject(gone);
+    await expect(world.events({ after, tables: ['ordres'] })).rejects.toMatchObject(invalid);
   });
 });
 

@@ -1,7 +1,6 @@
 import { AbortedError, type LogIndex } from '@raft/core';
 import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
 import { openArchive } from '../files/catalog.js';
-import { checkTables } from './check-tables.js';
 import { Feed } from './feed.js';
 import { toPoint, type Point } from './points.js';
 import { type AnyRows, Selection, type SelectionOptions } from './selection.js';
@@ -53,7 +52,7 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
   Rows,
   Name
 > {
-  /** Continues after the event with this cursor, which must be from the same `tables` and `key`. */
+  /** Continues after the event with this cursor. A cursor from other `tables` or another `key` counts as expired. */
   readonly after?: string | undefined;
   /**
    * Starts at this point, which the archive must still have. Index 0 starts at the oldest call that it has. It has no effect with
@@ -103,7 +102,6 @@ export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & str
   const points = { since: toPoint('since', options.since), until: toPoint('until', options.until) };
   const selection = new Selection(options);
   const catalog = await openArchive(directory);
-  if (options.after === undefined) await checkTables(catalog, selection);
   try {
     yield* new Feed(catalog, selection, { ...options, ...points }).run() as AsyncGenerator<
       ChangeEvent<Rows, Name>,

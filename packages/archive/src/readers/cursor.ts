@@ -35,12 +35,12 @@ export class CursorFormat {
     return `1.${this.#scope}.${backup}.${index}.${time}.${next}.${offset}`;
   }
 
-  decode(text: string): Cursor {
+  /** Returns undefined for a cursor of another selection. */
+  decode(text: string): Cursor | undefined {
     const [, scope, backup = '', index, time, next = '', offset] =
       /^1\.(\w+)\.(\w*)\.(\d+)\.(\d+)\.(\w*)\.(\d+)$/.exec(text) ?? [];
     if (scope === undefined) throw new InvalidArgumentError('invalid after: must be the cursor of an event');
-    if (scope !== this.#scope)
-      throw new InvalidArgumentError('invalid after: the cursor is from a feed with other tables or another key');
+    if (scope !== this.#scope) return undefined;
     return { backup, index: Number(index), time: Number(time), next, offset: Number(offset) };
   }
 }

@@ -2,6 +2,7 @@ import { InvalidArgumentError, type LogIndex, StorageError } from '@raft/core';
 import { type Catalog, readCatalog } from '../files/catalog.js';
 import { fileError } from '../files/errors.js';
 import type { Backup, Position } from '../files/format.js';
+import { checkTables } from './check-tables.js';
 import { type Cursor, CursorFormat, cursorGone } from './cursor.js';
 import { differenceOf, eventsOf } from './difference.js';
 import type { EarlyCalls } from './early-calls.js';
@@ -84,6 +85,10 @@ export class Feed {
   async *run(): AsyncGenerator<AnyEvent, void> {
     const { after, signal } = this.#options;
     const cursor = after === undefined ? undefined : this.#cursors.decode(after);
+    // Check the names first, so that a misspelled table does not make a consumer discard its rows.
+    if (cursor === undefined) await checkTables(this.#source.catalog, this.#source.selection);
+    if (cursor === undefined && after !== undefined)
+      throw cursorGone(this.#directory, new Error('it is from a feed with other tables or another key'));
     const start = await (cursor ? startOfCursor(this.#source, cursor) : startOfPeriod(this.#source));
     const from = this.#begin(start, cursor);
     if (start.kind === 'initial') yield* this.#passBackup(start.backup, start.offset);
