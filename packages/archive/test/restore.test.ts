@@ -85,6 +85,53 @@ describe('a restore', () => {
   });
 });
 
+describe('the tables of a restored point', () => {
+  /** `put` takes a table in place of a key. */
+  const release = (...names: string[]) =>
+    defineTables({
+      version: 1,
+      tables: Object.fromEntries(names.map((name) => [name, table<{ price: number }>()])),
+      commands: { put: (db, name: string, price: number) => void db[name]!.set(name, { price }) },
+      queries: {},
+    });
+
+  async function deploy(world: World, names: string[], written: string): Promise<void> {
+    await world.restart({ stateMachine: release(...names) });
+    await world.call('put', written, 2);
+    await world.sync();
+  }
+
+  /** Replaces the cluster with the archive's latest point. */
+  async function restore(world: World, ...names: string[]): Promise<Record<string, unknown>> {
+    const file = join(world.root, 'restored');
+    await writeBackup(world.directory, file);
+    await world.replace({ stateMachine: release(...names), restoreFrom: () => createReadStream(file) });
+    return pricesOf(world.client);
+  }
+
+  test('include one that was added after another was removed', async () => {
+    const world = await archivedWorld({ stateMachine: release('a', 'b') });
+    await deploy(world, ['b'], 'b');
+    await deploy(world, ['b', 'c'], 'c');
+    expect(await restore(world, 'b', 'c')).toEqual({ a: 1, b: 2, c: 2 });
+  });
+
+  test('omit one that was removed before the backup', async () => {
+    const world = await archivedWorld({ stateMachine: release('a', 'b') });
+    await deploy(world, ['b'], 'b');
+    await world.backUp();
+    await deploy(world, ['b', 'c'], 'b');
+    expect(await restore(world, 'b', 'c')).toEqual({ a: 1, b: 2 });
+  });
+
+  test.each(['a', 'c'])('still reveal a rename of %s', async (renamed) => {
+    const world = await archivedWorld({ stateMachine: release('a') });
+    await deploy(world, ['a', 'c'], 'c');
+    const names = ['a', 'c'].map((name) => (name === renamed ? 'd' : name));
+    await expect(restore(world, ...names)).rejects.toThrow(`if ${renamed} was renamed`);
+  });
+});
+
 describe('readRows', () => {
   test.each([
     ['rows', shop],

@@ -8,6 +8,7 @@ import {
   parseRowEntry,
   PatchMismatchError,
   type RowWrite,
+  tableOf,
 } from '@raft/core/internal';
 import type { BackupContents, BackupVisitor, StateHeader } from '../files/backup-file.js';
 import { Digests } from '../files/digests.js';
@@ -27,6 +28,8 @@ const MAX_DECODED_BYTES = 16 * 2 ** 20;
 /** A copy of the selected rows, to which row entries are applied. It stays encoded, so a consumer can change what it gets. */
 export class Rows {
   readonly time: LogTime = new LogTime();
+  /** The selected tables that the applied entries have written to. */
+  readonly writtenTables: Set<string> = new Set();
   readonly #selection: Selection;
   readonly #bytes = new ByteMap();
   readonly #digests = new Digests();
@@ -116,6 +119,7 @@ export class Rows {
     }
     const changes: AnyChange[] = [];
     for (const { id, oldBytes, before, after, use } of updates) {
+      this.writtenTables.add(tableOf(id));
       if (use === 'keep') this.#keepDecoded(id, after!, oldBytes!.length, data.length / entry.writes.length);
       else {
         const bytes = after && encoding.format.encode(after, 'row');

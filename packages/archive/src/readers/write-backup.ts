@@ -79,7 +79,10 @@ async function* encodeBackup(
 ): AsyncGenerator<Uint8Array, void> {
   const { commandVersion, encoding, info, version } = rows.contents;
   const { index: _index, bytes: _bytes, ...known } = info;
-  const origin = encodeOrigin({ ...(known as BackupOrigin), time: new Date(time).toISOString() });
+  // Deploys may have added tables since the backup, and a restore would take an unlisted one for a rename. A table that merely has
+  // rows does not count, because a rollback leaves those behind.
+  const tables = known.tables && [...new Set([...known.tables, ...rows.writtenTables])];
+  const origin = encodeOrigin({ ...(known as BackupOrigin), tables, time: new Date(time).toISOString() });
   const ids = await rows.ids();
   function* records(): Generator<[string, Uint8Array | undefined], void> {
     for (const id of ids) yield [id, rows.bytesOf(id)];
