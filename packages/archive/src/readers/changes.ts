@@ -1,4 +1,4 @@
-import { AbortedError, type LogIndex } from '@raft/core';
+import { AbortedError, type FunctionCall, type LogIndex } from '@raft/core';
 import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
 import { openArchive } from '../files/catalog.js';
 import { Feed } from './feed.js';
@@ -22,7 +22,22 @@ export type PartialChange<Rows = AnyRows, Name extends keyof Rows = keyof Rows> 
   readonly patch?: unknown;
 };
 
-export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Rows> {
+/**
+ * The `call` of an event, for `typeof stateMachine`: a command with its arguments, a command's name alone, or an alarm with its row's
+ * `table/key`. Check `call[0]`, and then `call.length !== 1`, to get the arguments' types.
+ */
+export type ArchivedCall<StateMachine> = StateMachine extends () => {
+  readonly functions?: { readonly commands: infer Commands };
+}
+  ? unknown extends Commands
+    ? readonly unknown[]
+    : | FunctionCall<Commands>
+      | { [Name in keyof Commands]: readonly [Name] }[keyof Commands]
+      | readonly ['$alarm']
+      | readonly ['$alarm', id: string]
+  : readonly unknown[];
+
+export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Rows, Call = readonly unknown[]> {
   /** Store it together with the event's effects, and pass it as `after` to continue with the next event. */
   readonly cursor: string;
   readonly index: LogIndex;
@@ -38,8 +53,11 @@ export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Row
   readonly cause: 'initial' | 'call' | 'migration' | 'gap' | 'checkpoint';
   /** True if the next event continues this `initial`, `migration` or `gap`. Until the last one, the rows mix two states. */
   readonly more?: true;
-  /** `[name]`, or `[name, ...arguments]` for an alarm or a command in `logArguments`, if the call has at most 256 bytes. */
-  readonly call?: readonly unknown[];
+  /**
+   * `[name]`, or `[name, ...arguments]` for an alarm or a command in `logArguments`, if the call has at most 256 bytes. A call that an
+   * earlier release ran has that release's name and arguments, whatever its type says.
+   */
+  readonly call?: Call;
   /** The version of the rows. Absent for a call between a switch and its `migration`, and for a call with `partial`. */
   readonly version?: number;
   /** Each `before` is that row's previous `after`. Only a call can have more than 1,000 changes. */
@@ -82,10 +100,14 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
  * }
  * ```
  */
-export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & string = keyof Rows & string>(
+export async function* readChanges<
+  Rows = AnyRows,
+  Name extends keyof Rows & string = keyof Rows & string,
+  StateMachine = unknown,
+>(
   directory: string,
-  options: ChangesOptions<Rows, Name> = {},
-): AsyncGenerator<ChangeEvent<Rows, Name>, void> {
+  options: ChangesOptions<Rows, Name> & { readonly stateMachine?: StateMachine | undefined } = {},
+): AsyncGenerator<ChangeEvent<Rows, Name, ArchivedCall<StateMachine>>, void> {
   checkType('directory', directory, 'string');
   checkOptions('readChanges', options, [
     'stateMachine',
@@ -104,7 +126,7 @@ export async function* readChanges<Rows = AnyRows, Name extends keyof Rows & str
   const catalog = await openArchive(directory);
   try {
     yield* new Feed(catalog, selection, { ...options, ...points }).run() as AsyncGenerator<
-      ChangeEvent<Rows, Name>,
+      ChangeEvent<Rows, Name, ArchivedCall<StateMachine>>,
       void
     >;
   } catch (error) {

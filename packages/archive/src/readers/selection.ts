@@ -9,7 +9,7 @@ export type TablesStateMachine<Rows> = (() => unknown) & { readonly state?: { re
 export type AnyRows = Record<string, Record<string, unknown>>;
 
 export interface SelectionOptions<Rows, Name> {
-  /** The result of `defineTables`. It types the rows and checks the names in `tables`. A custom codec requires it. */
+  /** The result of `defineTables`. It types the rows and calls, and checks the names in `tables`. A custom codec requires it. */
   readonly stateMachine?: TablesStateMachine<Rows> | undefined;
   /** A reader keeps the rows of these tables in memory. Default: all tables. */
   readonly tables?: readonly Name[] | undefined;
