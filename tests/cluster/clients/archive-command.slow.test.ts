@@ -74,6 +74,23 @@ it('reports the lag, and exits with 1 if it is too long', async () => {
   expect(missing.code).not.toBe(0);
 });
 
+it('says how old the end of a late archive is, unless a point is given', async () => {
+  const { node, run, directory, calls } = await archived();
+  await node.stop();
+  const end = linesOf(await run(`archive status ${directory} --output json`))[0]!['completeUntil'] as string;
+  const lines = { [`rows notes --archive ${directory}`]: '--at', [`archive changes ${directory} notes`]: '--until' };
+  onTestFinished(() => void vi.useRealTimers());
+  for (const [line, flag] of Object.entries(lines)) {
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(end) + 60_000 });
+    const current = await run(line);
+    expect(current).toMatchObject({ code: 0, stderr: '' });
+    vi.setSystemTime(Date.parse(end) + 20 * 86_400_000);
+    for (const output of ['', ' --output json'])
+      expect(await run(line + output)).toEqual({ ...current, stderr: expect.stringContaining(`${end}, 20d ago`) });
+    expect(await run(`${line} ${flag} index:${calls.at(-1)!.index}`)).toEqual(current);
+  }
+});
+
 it('follows the changes of a running archiver until both are interrupted', async () => {
   const { node, run, directory, calls } = await archived();
   const stop = new AbortController();

@@ -13,6 +13,7 @@ import { explainFileError } from './file-error.js';
 import { Meter } from './meter.js';
 import { printRows } from './print.js';
 import type { Row } from './print.js';
+import { warnIfLate } from './read-archive.js';
 
 export async function exportRows(
   request: ExportRowsRequest,
@@ -50,6 +51,7 @@ export async function printSavedRows(request: SavedRowsRequest, context: Command
       );
   }
   try {
+    if (isArchive && request.at === undefined) await warnIfLate(path, context);
     await printRows(rows(), request, context.stdout, meter);
     return noOutput;
   } catch (error) {

@@ -9,7 +9,7 @@ import type { Selection } from './selection.js';
 import { readSteps } from './steps.js';
 
 export interface ReplayOptions {
-  /** Includes the calls up to this point. Default: the end of the archive. */
+  /** Includes the calls up to this point. Default: the end of the archive, however old; `archiveStatus` reports its lag. */
   readonly at?: Point | string | undefined;
   /** Makes the read reject with `RAFT_ABORTED`. */
   readonly signal?: AbortSignal | undefined;
