@@ -1,8 +1,10 @@
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '@raft/core';
+import { defineObjects, defineStateMachine, defineTables, silent, startNode, structuredCodec, table } from '@raft/core';
 import { saveBackup } from '@raft/storage-common';
-import { describe, expect, test } from 'vitest';
+import { memoryStorage } from '@raft/storage-memory';
+import { memoryNetwork } from '@raft/transport-memory';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { archiveStatus, readRows, writeBackup } from '../src/index.js';
 import { commands, commandsShop, longNote, shop, tables } from './shop.js';
 import { archivedWorld, collect, gone, invalid, pricesOf, World } from './support.js';
@@ -92,7 +94,7 @@ describe('the tables of a restored point', () => {
       version: 1,
       tables: Object.fromEntries(names.map((name) => [name, table<{ price: number }>()])),
       commands: { put: (db, name: string, price: number) => void db[name]!.set(name, { price }) },
-      queries: {},
+      queries: { ready: () => true },
     });
 
   async function deploy(world: World, names: string[], written: string): Promise<void> {
@@ -101,12 +103,22 @@ describe('the tables of a restored point', () => {
     await world.sync();
   }
 
-  /** Replaces the cluster with the archive's latest point. */
+  /** Starts a copy from the archive's latest point. */
   async function restore(world: World, ...names: string[]): Promise<Record<string, unknown>> {
     const file = join(world.root, 'restored');
     await writeBackup(world.directory, file);
-    await world.replace({ stateMachine: release(...names), restoreFrom: () => createReadStream(file) });
-    return pricesOf(world.client);
+    const node = await startNode({
+      id: 'copy',
+      bootstrap: { copy: 'copy' },
+      transport: memoryNetwork().transport,
+      storage: memoryStorage(),
+      stateMachine: release(...names),
+      logger: silent,
+      restoreFrom: () => createReadStream(file),
+    });
+    onTestFinished(() => node.stop());
+    await node.read(['ready'], { timeoutMs: 60_000 });
+    return pricesOf(node);
   }
 
   test('include one that was added after another was removed', async () => {
