@@ -80,6 +80,9 @@ export class Rows {
 
   /** The result is valid until the next `apply`. */
   bytesOf(id: string): Buffer | undefined {
+    const bytes = this.#bytes.get(id);
+    // Check the size first. A lookup in a `Map` makes V8 intern the id, and its table of a million strings grows in one long pause.
+    if (bytes === undefined || bytes.length < MIN_DECODED_BYTES || !this.#decoded.has(id)) return bytes;
     this.#encode(id);
     return this.#bytes.get(id);
   }
