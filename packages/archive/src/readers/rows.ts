@@ -81,7 +81,7 @@ export class Rows {
   /** The result is valid until the next `apply`. */
   bytesOf(id: string): Buffer | undefined {
     const bytes = this.#bytes.get(id);
-    // Check the size first. A lookup in a `Map` makes V8 intern the id, and its table of a million strings grows in one long pause.
+    // Check the size first. Looking up a million ids in a `Map`, even an empty one, makes V8 pause for up to 60 ms.
     if (bytes === undefined || bytes.length < MIN_DECODED_BYTES || !this.#decoded.has(id)) return bytes;
     this.#encode(id);
     return this.#bytes.get(id);
