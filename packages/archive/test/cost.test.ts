@@ -10,7 +10,6 @@ import { collect, World } from './support.js';
 async function measure(task: () => Promise<unknown>): Promise<{ total: number; longest: number }> {
   let [total, longest, start] = [0, 0, 0];
   const work = (): void => void (longest = Math.max(longest, ++total - start));
-  // eslint-disable-next-line typescript/unbound-method -- The spies pass `this`.
   const { get, keys, set } = ByteMap.prototype;
   const spies = [
     vi.spyOn(systemClock(), 'now').mockImplementation(() => total),
@@ -54,8 +53,8 @@ describe('the event loop keeps running', () => {
       writeBackup: () => writeBackup(directory, join(root, 'restored')),
     })) {
       const { longest, total } = await measure(task);
-      expect(total, name).toBeGreaterThan(2000);
-      expect(longest, name).toBeLessThan(50);
+      expect(total, `${name} has worked`).toBeGreaterThan(2000);
+      expect(longest, `${name} has paused`).toBeLessThan(50);
     }
   });
 
