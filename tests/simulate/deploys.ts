@@ -15,4 +15,8 @@ export const simulateTables = (options: RunOptions): Promise<SimulationResult> =
 
 /** Like {@link simulateTables}, with logged rows and members whose code differs. */
 export const simulateRows = (options: RunOptions): Promise<SimulationResult> =>
-  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (...args) => new RowsRun(...args) });
+  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (...args) => new RowsRun(...args, false) });
+
+/** Like {@link simulateRows}, with a table whose schema and unique index only some members have. */
+export const simulateConstraints = (options: RunOptions): Promise<SimulationResult> =>
+  simulateDeploys(options, { drawProfile: drawRowsProfile, create: (...args) => new RowsRun(...args, true) });

@@ -1,13 +1,13 @@
 import { packageLevels } from '../../packages/testkit/src/simulator/batch/levels.js';
 import type { Level, Levels } from '../../packages/testkit/src/simulator/batch/levels.js';
 import { carelessCoverage, drawCarelessProfile, simulateCareless } from './careless/node.js';
-import { simulateRows, simulateTables, simulateVersions } from './deploys.js';
+import { simulateConstraints, simulateRows, simulateTables, simulateVersions } from './deploys.js';
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
 import { drawOperatorProfile } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
-import { drawRowsProfile, rowsCoverage } from './rows/node.js';
+import { constraintsCoverage, drawRowsProfile, rowsCoverage } from './rows/node.js';
 import { drawTablesProfile, tablesCoverage } from './tables/node.js';
 import { drawVersionsProfile, versionsCoverage } from './versions/node.js';
 
@@ -22,6 +22,7 @@ export const levels: Levels = {
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
   'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
   rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },
+  constraints: { simulate: simulateConstraints, drawProfile: drawRowsProfile, coverage: constraintsCoverage },
   'node-careless': {
     simulate: (options) => simulateCareless(options),
     drawProfile: drawCarelessProfile,

@@ -4,9 +4,11 @@ import type { AnyMachine } from '../../../packages/testkit/src/simulator/node/cl
 import { indexes, migrateOrder } from '../tables/shop.js';
 import type { Order, Row, ShopTable } from '../tables/shop.js';
 import { parse, serialize } from '../versions/model.js';
+import { census, clubCommands, membersTable } from './club.js';
+import type { Members } from './club.js';
 
 // The application of the level `rows`. Each run chooses `replicate` for each of three versions. Version 2 migrates the orders.
-// While a version logs rows, its releases differ: in a fee, in an index, and in a table of notes with its command. The model runs
+// While a version logs rows, its releases differ: in a fee, in an index, in the constraints of `club.ts`, and in a table of notes with its command. The model runs
 // the same functions on its own tables.
 
 export const NEWEST = 3;
@@ -25,6 +27,7 @@ export interface Wallet extends Row {
 export interface Market {
   readonly wallets: ShopTable<Wallet>;
   readonly orders: ShopTable<Order>;
+  readonly members: Members;
   readonly [notes: `notes${number}`]: ShopTable<Row>;
 }
 
@@ -37,6 +40,8 @@ export interface Environment {
   readonly luck: number;
   /** The index of the orders by amount, if this release has one. */
   readonly index: string | undefined;
+  /** Whether this release has the constraints. */
+  readonly isStrict: boolean;
 }
 
 export type MarketArguments = [user: string, amount: number, id: string, delayMs: number];
@@ -74,6 +79,7 @@ const note =
   };
 
 const common = {
+  ...clubCommands,
   deposit,
   /** The simulator blocks the leader's process while this runs. */
   slow: deposit,
@@ -115,10 +121,11 @@ const notesCommands = (versions: readonly number[]): Record<string, MarketComman
 
 export const commands: Readonly<Record<string, MarketCommand>> = { ...common, ...notesCommands(VERSIONS) };
 
-/** Returns all rows of a table, or the keys of the `largest` orders. Every release has the same results, if it has the table. */
+/** Returns all rows of a table, the keys of the `largest` orders, or the `census`. Every release has the same results, if it has the table. */
 export function show(db: Market, index: string | undefined, view: string): string {
   if (view === 'largest') return String(largestOrders(db, index, 5).map(({ key }) => key));
-  const items = db[view as 'orders']?.list({ limit: 100 }).items ?? [];
+  if (view === 'census') return String(census(db.members));
+  const items = view === 'members' ? db.members.all() : (db[view as 'orders']?.list({ limit: 100 }).items ?? []);
   const text = items.map(({ key, row }) => key + JSON.stringify(row)).join();
   return text.replaceAll(FILLER, '...').replaceAll('"', '');
 }
@@ -136,12 +143,13 @@ export interface Plan {
   readonly codec: keyof typeof codecs;
 }
 
-/** `fee` and `hasIndex` apply to the versions that log rows, and `hasNotes` only to the newest version, if it logs rows. */
+/** `fee`, `hasIndex` and `isStrict` apply to the versions that log rows, and `hasNotes` only to the newest version, if it logs rows. */
 export interface Release {
   readonly version: number;
   readonly fee: number;
   readonly hasIndex: boolean;
   readonly hasNotes: boolean;
+  readonly isStrict: boolean;
 }
 
 export function createMarket(plan: Plan, release: Release, luck: () => number): AnyMachine {
@@ -150,8 +158,9 @@ export function createMarket(plan: Plan, release: Release, luck: () => number): 
     const logsRows = plan.rowVersions.includes(version);
     // With a new name, each switch starts a build.
     const index = !logsRows || release.hasIndex ? `byAmount${version}` : undefined;
+    const isStrict = logsRows && release.isStrict;
     const environmentOf = ({ now }: { readonly now: number }): Environment =>
-      logsRows ? { now, index, fee: release.fee, luck: luck() } : { now, index, fee: 0, luck: now };
+      logsRows ? { now, index, isStrict, fee: release.fee, luck: luck() } : { now, index, isStrict, fee: 0, luck: now };
     const lacksNotes = logsRows && version === release.version && !release.hasNotes;
     const notes = VERSIONS.slice(0, lacksNotes ? version - 1 : version);
     const orders = table<Order>().index('byUser', indexes['byUser']!);
@@ -170,6 +179,7 @@ export function createMarket(plan: Plan, release: Release, luck: () => number): 
       tables: {
         wallets: table<Order>().index('byAmount', indexes['byAmount']!),
         orders: index === undefined ? orders : orders.index(index, indexes['byAmount']!),
+        members: membersTable(isStrict),
         ...Object.fromEntries(notes.map((one) => [`notes${one}`, table()])),
       },
       commands: Object.fromEntries(bound),

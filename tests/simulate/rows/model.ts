@@ -7,6 +7,7 @@ import { migrateOrder } from '../tables/shop.js';
 import type { Order, Row } from '../tables/shop.js';
 import { MAX_STEP_BACK_MS, parse } from '../versions/model.js';
 import type { Reference } from '../../../packages/testkit/src/simulator/versions/replay.js';
+import { PlainMembers, Violated } from './club-model.js';
 import { commands, MAX_ENTRY_BYTES, refund, show } from './market.js';
 import type { Environment, MarketArguments, Plan, Release, Wallet } from './market.js';
 
@@ -27,11 +28,25 @@ export const modelSituations = [
   'alarmsLogged',
 ] as const;
 
+export const constraintSituations = [
+  'duplicateKeysRejected',
+  'duplicateValuesRejected',
+  'invalidRowsRejected',
+  'olderDuplicatesKept',
+  'duplicatesReported',
+] as const;
+
+const rejections: Readonly<Record<string, (typeof constraintSituations)[number]>> = {
+  RAFT_DUPLICATE_KEY: 'duplicateKeysRejected',
+  RAFT_DUPLICATE_VALUE: 'duplicateValuesRejected',
+  RAFT_INVALID_ROW: 'invalidRowsRejected',
+};
+
 interface Observations {
   runAt(term: Term, index: LogIndex): LeaderRun | undefined;
   /** Only used for the text of an error that the library creates. */
   resultAt(index: LogIndex): unknown;
-  saw(situation: (typeof modelSituations)[number] | 'unknownCommands'): void;
+  saw(situation: (typeof modelSituations | typeof constraintSituations)[number] | 'unknownCommands'): void;
 }
 
 /** Returns a copy of the tables, or empty ones. */
@@ -39,13 +54,17 @@ function tablesOf(old?: Tables): Tables {
   return {
     wallets: new PlainTable(old?.wallets, (wallet) => ({ ...wallet, history: [...wallet.history] })),
     orders: new PlainTable(old?.orders),
+    members: new PlainMembers(old?.members),
     notes1: new PlainTable(old?.notes1),
     notes2: new PlainTable(old?.notes2),
     notes3: new PlainTable(old?.notes3),
   };
 }
 
-type Tables = { wallets: PlainTable<Wallet>; orders: PlainTable<Order> } & Record<`notes${1 | 2 | 3}`, PlainTable<Row>>;
+type Tables = { wallets: PlainTable<Wallet>; orders: PlainTable<Order>; members: PlainMembers } & Record<
+  `notes${1 | 2 | 3}`,
+  PlainTable<Row>
+>;
 
 /**
  * The market on one machine, without `defineTables`. It never decodes a row entry. Instead, it runs the call again on the committed
@@ -76,7 +95,8 @@ export function createModel({ rowVersions }: Plan, { resultAt, runAt, saw }: Obs
       () => `the command at ${index} is applied, but the leader of term ${term} has not run it`,
     );
     const [name, ...args] = parse(untagged(run?.command ?? command)) as unknown as [string, ...MarketArguments];
-    const environment = { now, index: 'byAmount', fee: run?.release.fee ?? 0, luck: run?.luck ?? now };
+    const isStrict = run?.release.isStrict === true;
+    const environment = { now, isStrict, index: 'byAmount', fee: run?.release.fee ?? 0, luck: run?.luck ?? now };
     if (name === '$alarm') return alarm(environment, args[0]);
     if (name === `note${run?.release.version}` && !run!.release.hasNotes) {
       saw('unknownCommands');
@@ -91,11 +111,15 @@ export function createModel({ rowVersions }: Plan, { resultAt, runAt, saw }: Obs
         return refusal(index, 'RAFT_INVALID_ARGUMENT');
       }
       if (run !== undefined && isLarge && name === 'deposit') saw('largeRowsPatched');
+      if (isStrict) copy.members.check(db.members);
+      if (isStrict && copy.members.hasDuplicates) saw('olderDuplicatesKept');
       db = copy;
       return result;
     } catch (error) {
       if (run !== undefined) saw('rejectionsLogged');
-      return new CommandRejectedError(error);
+      if (!(error instanceof Violated)) return new CommandRejectedError(error);
+      saw(rejections[error.code]!);
+      return refusal(index, error.code);
     }
   }
 

@@ -24,7 +24,7 @@ import { tagDefinition } from '../../../packages/testkit/src/simulator/versions/
 import type { AroundRun } from '../../../packages/testkit/src/simulator/versions/tagged-definition.js';
 import { createMarket, MAX_ENTRY_BYTES, NEWEST, USERS, VERSIONS } from './market.js';
 import type { Plan, Release } from './market.js';
-import { createModel, modelSituations } from './model.js';
+import { constraintSituations, createModel, modelSituations } from './model.js';
 import type { LeaderRun } from './model.js';
 
 const MAX_ORDERS = 8;
@@ -33,7 +33,7 @@ const LAST_DEADLINE_MS = 20_000;
 const ALARMS_MS = 30_000;
 /** In maximum election timeouts. */
 const SLOWEST_RUN = 2.5;
-const FINAL_RELEASE: Release = { version: NEWEST, fee: 0, hasIndex: true, hasNotes: true };
+const FINAL_RELEASE: Release = { version: NEWEST, fee: 0, hasIndex: true, hasNotes: true, isStrict: true };
 const UNEXPECTED_EVENTS = new Set<unknown>(['alarm_failed', 'change_not_stored', 'index_failed', 'migration_failed']);
 
 const situations = [
@@ -66,6 +66,12 @@ export const rowsCoverage = (): SituationCounter =>
     ['snapshotsInstalled', 'crashes', 'writesLost', 'disksFull', 'disksWiped', 'partitions', 'changesBegun'],
   );
 
+export const constraintsCoverage = (): SituationCounter =>
+  new SituationCounter(
+    [...constraintSituations, 'runsOnUncommittedRows', 'runsLost', 'startsFromSnapshot', 'convergences'],
+    ['snapshotsInstalled', 'crashes', 'partitions'],
+  );
+
 /** Has the faults of `node-tables` in half the time. They start late, because the first switch needs every member. */
 export function drawRowsProfile(rng: Rng, nodes: number | undefined): Profile {
   const profile = drawTablesProfile(rng, nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 3, 3, 3, 5]), 1);
@@ -84,7 +90,10 @@ export function drawRowsProfile(rng: Rng, nodes: number | undefined): Profile {
 
 const nameOf = ({ command }: LeaderRun): string => parse(untagged(command))[0];
 
-/** The level `rows`. Each process gets a random release of `market.ts`, and every result, read and final state must match the model. */
+/**
+ * The level `rows`. Each process gets a random release of `market.ts`, and every result, read and final state must match the model.
+ * With `usesClub`, it is the level `constraints`, where most calls are those of `club.ts`.
+ */
 export class RowsRun implements VersionedRun {
   readonly application: VersionedApplication;
   readonly counts: Record<string, number> = {};
@@ -93,6 +102,7 @@ export class RowsRun implements VersionedRun {
   readonly #viewers: Viewers | undefined;
   readonly #plan: Plan;
   readonly #slowShare: number;
+  readonly #usesClub: boolean;
   readonly #releases = new Map<NodeId, Release>();
   /** By term and index. */
   readonly #runs = new Map<string, LeaderRun & { readonly term: Term; readonly index: LogIndex }>();
@@ -103,7 +113,8 @@ export class RowsRun implements VersionedRun {
   #offsetMs: number = Date.UTC(2030, 0);
   #isOver = (): boolean => false;
 
-  constructor(scene: VersionedScene, profile: Profile, rng: Rng) {
+  constructor(scene: VersionedScene, profile: Profile, rng: Rng, usesClub: boolean) {
+    this.#usesClub = usesClub;
     this.#scene = scene;
     this.#rng = rng;
     const rowVersions = rng.pick([[1, 3], [1, 3], [2], [2, 3], [1, 2], VERSIONS]);
@@ -112,7 +123,10 @@ export class RowsRun implements VersionedRun {
     const own = {
       create: () => createMarket(plan, FINAL_RELEASE, () => 0),
       commands: [undefined],
-      queries: ['wallets', 'orders', 'largest'].map((view) => ['show', view]),
+      queries: (usesClub ? ['wallets', 'members', 'census'] : ['wallets', 'orders', 'largest']).map((view) => [
+        'show',
+        view,
+      ]),
     };
     this.application = new VersionedApplication(own, scene, () =>
       createModel(plan, {
@@ -139,7 +153,13 @@ export class RowsRun implements VersionedRun {
     if (id === undefined) return tagDefinition(this.application.own.create(), () => false);
     const release =
       this.#phase === 'deploys'
-        ? { version: this.#deployed, fee: rng.whole(0, 3), hasIndex: rng.chance(0.6), hasNotes: rng.chance(0.7) }
+        ? {
+            version: this.#deployed,
+            fee: rng.whole(0, 3),
+            hasIndex: rng.chance(0.6),
+            hasNotes: rng.chance(0.7),
+            isStrict: this.#usesClub && rng.chance(0.75),
+          }
         : FINAL_RELEASE;
     this.#releases.set(id, release);
     scene.note(() => `-- ${id} starts with ${JSON.stringify({ ...release, ...this.#plan })}`);
@@ -215,7 +235,8 @@ export class RowsRun implements VersionedRun {
 
   logged(id: NodeId, event: unknown, message: string): void {
     if (event === 'table_unknown') this.#count('unknownTablesKept');
-    if (UNEXPECTED_EVENTS.has(event)) this.#scene.violated(new Violation(`${id} logged: ${message}`));
+    if (event === 'index_failed' && message.includes('unique index members.byBadge')) this.#count('duplicatesReported');
+    else if (UNEXPECTED_EVENTS.has(event)) this.#scene.violated(new Violation(`${id} logged: ${message}`));
   }
 
   /** A node can join after a switch, before the deploy has reached it. */
@@ -293,10 +314,12 @@ export class RowsRun implements VersionedRun {
     const { codec, rowVersions } = this.#plan;
     if (rng.chance(0.04) && (codec !== 'custom' || rowVersions.length === NEWEST)) return 'inflate';
     if (rng.chance(0.15)) return `note${Math.max(1, this.#version)}`;
+    if (this.#usesClub && rng.chance(0.9))
+      return rng.pick(['enroll', 'enroll', 'enroll', 'rebadge', 'rebadge', 'rotate', 'expel']);
     return rng.pick(['deposit', 'deposit', 'order', 'order', 'order', 'cancel', 'discount', 'collect', 'raffle']);
   }
 
-  #count(name: (typeof situations)[number]): void {
+  #count(name: (typeof situations)[number] | 'duplicatesReported'): void {
     this.counts[name] = (this.counts[name] ?? 0) + 1;
   }
 }

@@ -83,8 +83,11 @@ export class Lookups {
 
   find(table: TableSchema, index: unknown, value: readonly unknown[]): KeyedRow<unknown> | undefined {
     const range = parsed(() => rangeOfFind(table, index, value));
+    const overlay = this.#overlayOf(table);
+    // The index may be unable to hold a row as it was set, before the command completed it in place.
+    for (const draft of overlay?.unplaced(range) ?? []) this.#call.refresh(draft);
     let found = this.#select(table, range);
-    if (this.#overlayOf(table)?.held.size && !(found.length === 1 && this.#isStillThere(table, range, found[0]!))) {
+    if (overlay?.held.size && !(found.length === 1 && this.#isStillThere(table, range, found[0]!))) {
       this.#recheck('find', table, range);
       found = this.#select(table, range);
     }

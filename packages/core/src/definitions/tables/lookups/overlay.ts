@@ -62,6 +62,11 @@ export class Overlay {
     return order === undefined || order.unplaced.has(draft) ? undefined : order.positions.get(draft);
   }
 
+  /** The drafts whose positions the next lookup in this order will compute. */
+  unplaced(range: Range): Iterable<Draft> {
+    return this.#orderOf(range).unplaced;
+  }
+
   /** Returns the held drafts that may have moved in this order. A logged command rechecks all, because that can reject it. */
   suspects(range: Range, isLogged: boolean): Suspects {
     const { held } = this;
