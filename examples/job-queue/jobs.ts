@@ -17,11 +17,11 @@ export interface Job {
 const tables = {
   jobs: table<Job>().index('unassigned', (job) => job.until === undefined && [job.id]),
   /** One row. `failed` has the latest tasks that were given up. */
-  totals: table<{ lastId: number; waiting: number; failed: string[] }>(),
+  totals: table<{ lastId: number; failed: string[] }>(),
 };
 
 const totalsOf = (db: Database<typeof tables>) =>
-  db.totals.get('') ?? db.totals.set('', { lastId: 0, waiting: 0, failed: [] });
+  db.totals.get('') ?? db.totals.set('', { lastId: 0, failed: [] });
 
 /** Version 1 has a row per job, uses the leader's clock instead of each worker's, and gives up a job after three attempts. */
 export const jobs = defineTables({
@@ -30,16 +30,14 @@ export const jobs = defineTables({
   tables,
   split: (old) => ({
     jobs: old.jobs.map(({ retryAt, ...job }) => [`${job.id}`, retryAt === 0 ? job : { ...job, until: retryAt }]),
-    totals: [['', { lastId: old.lastId, waiting: old.jobs.length, failed: [] }]],
+    totals: [['', { lastId: old.lastId, failed: [] }]],
   }),
   commands: {
     add(db, task: string): number {
-      const totals = totalsOf(db);
-      // Throwing also undoes the increment.
-      if (++totals.waiting > MAX_JOBS)
+      if (db.jobs.count() >= MAX_JOBS)
         throw Object.assign(new Error(`the queue is full (${MAX_JOBS} jobs); retry later`), { code: 'QUEUE_FULL' });
-      const id = ++totals.lastId;
-      db.jobs.set(`${id}`, { id, task, attempt: 0 });
+      const id = ++totalsOf(db).lastId;
+      db.jobs.insert(`${id}`, { id, task, attempt: 0 });
       return id;
     },
     /** Assigns the oldest job that has no worker. It replaces `take`, which had other arguments. */
@@ -53,12 +51,11 @@ export const jobs = defineTables({
     /** Returns false if the worker was too slow, and the job was reassigned, given up or already finished. */
     finish(db, id: number, attempt: number): boolean {
       if (db.jobs.get(`${id}`)?.attempt !== attempt) return false;
-      totalsOf(db).waiting--;
       return db.jobs.delete(`${id}`);
     },
   },
   queries: {
-    waiting: (db) => db.totals.get('')?.waiting ?? 0,
+    waiting: (db) => db.jobs.count(),
     failed: (db) => db.totals.get('')?.failed ?? [],
   },
   alarms: {
@@ -69,7 +66,6 @@ export const jobs = defineTables({
         if (job.attempt < MAX_ATTEMPTS) return;
         db.jobs.delete(key);
         const totals = totalsOf(db);
-        totals.waiting--;
         totals.failed = [...totals.failed, job.task].slice(-100);
       },
     },

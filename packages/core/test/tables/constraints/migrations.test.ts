@@ -44,7 +44,6 @@ test('a duplicate that is written during the deploy delays the switch, and a swa
   const t = await startRows(v1);
   const active = () => t.node('1').status().stateMachineVersion?.active;
   await t.propose('1', store({ p: 'ada@x', q: 'bob@x' }));
-  await t.restart('3', v2({ ...lowercase, automatic: false }));
   for (const id of ['1', '2']) await t.restart(id, v2(lowercase));
   await t.lead('1');
   await t.propose('1', store({ p: 'bob@x', q: 'ada@x' }));
