@@ -20,7 +20,7 @@ of two standbys. It gets one call of a stored function per transfer, on up to 50
 The ratio compares each system with this build: another build in the same mode, and anything else with the first system.
 
 With --archive, a second cluster of this build logs rows, and an archiver on this machine copies them. The second table compares
-that cluster with "rows". The archive's bytes include its backups.
+that cluster with "rows". The archive's bytes include its backups. With --schema, a cluster of this build checks each row with zod.
 
 The systems take turns in each round. Fails if a transfer fails, if the total balance changes, or if the archive lacks a transfer.`;
 
@@ -28,6 +28,7 @@ export const flags = {
   against: againstWithoutControlFlag,
   postgres: toggle("compare with the PostgreSQL of Debian's packages"),
   archive: toggle('compare with a cluster that has an archiver'),
+  schema: toggle('compare with a cluster whose table has a zod schema'),
   replicate: someOf(['commands', 'rows'], 'modes of the tables'),
   accounts: count(100_000, 'the number of accounts'),
   work: positive(0, 'extra CPU time of each transfer in defineTables, in milliseconds'),
@@ -42,7 +43,8 @@ const archived = 'archived, rows';
 /** @type {(values: Values, directory: string) => Promise<import('./harness/report.mjs').Report>} */
 export async function run(values, directory) {
   if (values.postgres) requirePostgres();
-  if (values.archive && !values.replicate.includes('rows')) throw new UsageError('--archive needs --replicate rows');
+  if ((values.archive || values.schema) && !values.replicate.includes('rows'))
+    throw new UsageError('--archive and --schema need --replicate rows');
   const { work } = values;
   /** @type {(Awaited<ReturnType<typeof startLoad>> & { archiver?: Awaited<ReturnType<typeof startArchiver>> })[]} */
   const systems = [];
@@ -54,6 +56,10 @@ export async function run(values, directory) {
     if (!values.replicate.includes('rows')) continue;
     const cluster = await startCluster(checkout, directory, { work, replicate: 'rows' });
     systems.push(await startLoad(name === 'this' ? 'rows' : `${name}, rows`, cluster, values));
+  }
+  if (values.schema) {
+    const cluster = await startCluster(root, directory, { work, replicate: 'rows', hasSchema: true });
+    systems.push(await startLoad('zod, rows', cluster, values));
   }
   if (values.archive) {
     const cluster = await startCluster(root, directory, { work, replicate: 'rows' });

@@ -1,6 +1,7 @@
 // The state machine of the transfers benchmark.
+import { z } from 'zod';
 
-/** @typedef {{ replicate: 'rows' | 'commands', work?: number }} BankOptions `work` is the extra CPU time of a transfer, in milliseconds. */
+/** @typedef {{ replicate: 'rows' | 'commands', work?: number, hasSchema?: boolean }} BankOptions `work` is the extra CPU time of a transfer, in milliseconds. */
 
 /** @type {(ms: number) => void} */
 function compute(ms) {
@@ -16,9 +17,9 @@ function compute(ms) {
  * @param {typeof import('@raft/core')} core
  * @param {BankOptions} options
  */
-export function defineBank({ defineTables, table }, { replicate, work = 0 }) {
+export function defineBank({ defineTables, table }, { replicate, work = 0, hasSchema = false }) {
   /** @type {import('@raft/core').Table<{ balance: number }>} */
-  const accounts = table();
+  const accounts = hasSchema ? table(z.object({ balance: z.int().nonnegative() })) : table();
   return defineTables({
     version: 1,
     replicate,

@@ -20,8 +20,7 @@ const tables = {
   totals: table<{ lastId: number; failed: string[] }>(),
 };
 
-const totalsOf = (db: Database<typeof tables>) =>
-  db.totals.get('') ?? db.totals.set('', { lastId: 0, failed: [] });
+const totalsOf = (db: Database<typeof tables>) => db.totals.get('') ?? db.totals.set('', { lastId: 0, failed: [] });
 
 /** Version 1 has a row per job, uses the leader's clock instead of each worker's, and gives up a job after three attempts. */
 export const jobs = defineTables({

@@ -1,4 +1,4 @@
-import { ChannelError, type Connector, defineStateMachine, type RaftError } from '@raft/core';
+import { ChannelError, type Connector, defineStateMachine, defineTables, type RaftError, table } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
@@ -207,4 +207,27 @@ it('replaces a lone surrogate in an error message, and keeps it in arguments and
     message: '😀\ufffd',
   });
   expect(await errorOf(client.read(['reject', cut]))).toMatchObject({ message: cut });
+});
+
+it('a client learns which constraint its command has violated', async () => {
+  const validate = (row: unknown) =>
+    Object(row).email === ''
+      ? { issues: [{ message: 'empty', path: ['email'] }] }
+      : { value: row as { email: string } };
+  const stateMachine = defineTables({
+    version: 1,
+    tables: { users: table({ '~standard': { version: 1, validate } }).unique('byEmail', (user) => [user.email]) },
+    commands: { add: (db, key: string, email: string) => db.users.insert(key, { email }) },
+    queries: {},
+  });
+  const { reach, leader } = await startCluster(stateMachine);
+  await leader();
+  const client = closedAfterTest(connect({ ...reach, stateMachine }));
+  await client.propose(['add', 'ada', 'ada@x']);
+  const causeOf = async (key: string, email: string) => (await errorOf(client.propose(['add', key, email]))).cause;
+  expect([await causeOf('ada', 'new@x'), await causeOf('bob', 'ada@x'), await causeOf('bob', '')]).toMatchObject([
+    { code: 'RAFT_DUPLICATE_KEY', table: 'users', key: 'ada' },
+    { code: 'RAFT_DUPLICATE_VALUE', table: 'users', key: 'bob', index: 'byEmail' },
+    { code: 'RAFT_INVALID_ROW', table: 'users', key: 'bob', path: ['email'] },
+  ]);
 });
