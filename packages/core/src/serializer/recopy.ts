@@ -1,9 +1,10 @@
 import { deepCopy } from './deep-copy.js';
+import { defineLazily } from './lazy-property.js';
 import { MAX_RECURSION } from './limits.js';
 import { isPlainPrimitive } from './marks.js';
-import { isObject } from './objects.js';
+import { isObject, valuesOf } from './objects.js';
 import { MAX_PLAIN_DEPTH } from './plain.js';
-import { copyInstance, copyProperties, MIN_DICTIONARY_KEYS } from './shallow-copy.js';
+import { copyInstance, copyProperties } from './shallow-copy.js';
 
 // The fast paths for a value that a built-in codec has copied or decoded, and that no application has had since: a stored row, or a
 // result on its way out. It has no getters, hidden properties or foreign classes, and looking for those is most of the codec's work.
@@ -56,29 +57,25 @@ class Copier {
     const keys = Object.keys(value);
     const copy = copyProperties(value, keys);
     this.#copies?.set(value, copy);
-    for (const key of keys) {
-      const child = copy[key];
+    const children = valuesOf(value, keys);
+    for (let at = 0; at < keys.length; at++) {
+      const child = children[at];
       if (!isObject(child)) continue;
-      if (this.#isLazy && isLarge(child)) this.#copyOnRead(copy, key, child, depth);
+      const key = keys[at]!;
+      if (this.#isLazy && isLarge(child)) defineLazily(copy, key, this.#copyLater(child, depth));
       else copy[key] = this.copy(child, depth);
     }
     return copy;
+  }
+
+  #copyLater(value: object, depth: number): () => unknown {
+    return () => this.copy(value, depth);
   }
 
   #copyInstance(value: object, depth: number): object {
     const copy = copyInstance(value, (child) => this.copy(child, depth), this.#copies);
     this.#copies?.set(value, copy);
     return copy;
-  }
-
-  #copyOnRead(holder: object, key: string, child: object, depth: number): void {
-    let own: { readonly value: unknown } | undefined;
-    Object.defineProperty(holder, key, {
-      get: () => (own ??= { value: this.copy(child, depth) }).value,
-      set(value: unknown) {
-        own = { value };
-      },
-    });
   }
 }
 
@@ -88,7 +85,7 @@ const lazyTreeCopier = new Copier(undefined, true);
 function isLarge(value: object): boolean {
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length >= MIN_LAZY_LENGTH;
   if (value instanceof Map || value instanceof Set) return value.size >= MIN_LAZY_LENGTH;
-  return Object.keys(value).length >= MIN_DICTIONARY_KEYS;
+  return Object.keys(value).length >= MIN_LAZY_LENGTH;
 }
 
 /** Returns the text that the codec has for the value, or undefined if that might need marks. */
@@ -104,11 +101,9 @@ export function plainTextOf(value: unknown, isTree: boolean): string | undefined
 function isPlainJson(value: unknown, seen: Set<object> | undefined, depth: number): boolean {
   if (!isObject(value)) return isPlainPrimitive(value);
   if (depth > MAX_PLAIN_DEPTH || (seen !== undefined && seen.size === seen.add(value).size)) return false;
-  if (Array.isArray(value)) {
-    for (let at = 0; at < value.length; at++) if (!isPlainJson(value[at], seen, depth + 1)) return false;
-    return true;
-  }
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  for (const key of Object.keys(value)) if (!isPlainJson(value[key as never], seen, depth + 1)) return false;
+  const isArray = Array.isArray(value);
+  if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return false;
+  const children: readonly unknown[] = isArray ? value : valuesOf(value, Object.keys(value));
+  for (let at = 0; at < children.length; at++) if (!isPlainJson(children[at], seen, depth + 1)) return false;
   return true;
 }

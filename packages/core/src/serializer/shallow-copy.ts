@@ -1,16 +1,14 @@
 import { isBytes, isInstance } from '../util/realms.js';
+import { MAX_FAST_KEYS } from './objects.js';
 
 // How the built-in codecs copy one object without encoding it. `plain.ts` and `recopy.ts` walk the values.
-
-/** `JSON.parse` also makes a hash table of an object with this many properties. */
-export const MIN_DICTIONARY_KEYS = 128;
 
 /**
  * Like `{ ...value }`, for the object's `Object.keys`. The copy has `__proto__` as an own property if the original has, so
  * assigning to that key does not set the prototype.
  */
 export function copyProperties(value: object, keys: readonly string[]): Record<string, unknown> {
-  if (keys.length < MIN_DICTIONARY_KEYS) return { ...value };
+  if (keys.length <= MAX_FAST_KEYS) return { ...value };
   // This starts as a hash table. Spreading would first create a hidden class for each key, at three times the cost.
   const copy = Object.create(null) as Record<string, unknown>;
   for (const key of keys) copy[key] = value[key as never];

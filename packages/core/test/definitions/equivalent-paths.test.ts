@@ -17,16 +17,19 @@ const range = (length: number) => Array.from({ length }, (_, at) => at);
 
 /** Each puts a value into an object that is large enough for the paths that depend on a size. */
 const containers: ((value: unknown) => unknown)[] = [
-  (value) => value,
   (value) => ({ list: [...range(64), value] }),
-  (value) => ({ wide: Object.fromEntries([...range(128).map((at) => [`k${at}`, at]), ['__proto__', value]]) }),
+  (value) => ({ wide: Object.fromEntries([...range(1021).map((at) => [`k${at}`, at]), ['__proto__', value]]) }),
   (value) => ({ map: new Map<unknown, unknown>([...range(64).entries(), [value, 1]]) }),
 ];
 
 /** `fc.anything` rarely makes a large value that needs no marks. */
 const contents = fc.oneof(trees, fc.jsonValue({ maxDepth: 3 }));
 const values = fc
-  .tuple(contents, fc.constantFrom(...containers), fc.oneof(fc.constant([]), edits))
+  .tuple(
+    contents,
+    fc.oneof({ weight: 6, arbitrary: fc.constant((value: unknown) => value) }, fc.constantFrom(...containers)),
+    fc.oneof(fc.constant([]), edits),
+  )
   .map(([tree, contain, changes]) => edited(contain(tree), changes));
 
 const samples = [
@@ -98,11 +101,9 @@ describe.each([
       if (row === undefined) return;
       const view = rows.copyOnRead(row);
       expect(objectsOf(view).isDisjointFrom(objectsOf(row))).toBe(true);
-      // A getter is the only difference, and assigning its value removes it.
-      for (const object of objectsOf(view))
-        for (const [key, { get }] of Object.entries(Object.getOwnPropertyDescriptors(object)))
-          if (get) Object.defineProperty(object, key, { value: get(), writable: true });
-      expect(findDifference(row, view, 'row')).toBeUndefined();
+      // Cloning reads the getters, and keeps what they share.
+      expect(findDifference(structuredClone(row), structuredClone(view), 'row')).toBeUndefined();
+      expect(view).toEqual(row);
     });
     await fc.assert(property, runs);
   });
