@@ -149,6 +149,12 @@ export async function batchCases(survey, node) {
 }
 
 /**
+ * Copies first, because `deserialize` returns views of its input, through which a caller could change the stored row.
+ * @param {Uint8Array} bytes
+ */
+const decode = (bytes) => deserialize(Buffer.from(bytes));
+
+/**
  * The baseline is the serializer of V8.
  * @type {(survey: Survey, node: Node) => Promise<void>}
  */
@@ -161,11 +167,11 @@ export async function structuredCases(survey, node) {
         await node.propose(['set', 'two', 'k', rowOf(size)], patient);
         return { ...together(bytes.length > 5000 ? 1 : 32, call), baseline: () => baseline(bytes) };
       });
-    await measure(`get a row of N ${shape}`, () => node.read(['get', 'two', 'k'], patient), deserialize);
+    await measure(`get a row of N ${shape}`, () => node.read(['get', 'two', 'k'], patient), decode);
     await measure(
       `update one field beside N ${shape}, two indexes`,
       () => node.propose(['update', 'two', 'k'], patient),
-      (bytes) => serialize(deserialize(bytes)),
+      (bytes) => serialize(decode(bytes)),
     );
   }
 }

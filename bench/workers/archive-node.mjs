@@ -13,10 +13,12 @@ const patient = { timeoutMs: 600_000 };
 const BATCH = 500;
 
 const users = defineUsers(core, false);
+/** @type {import('@raft/core').Table<object>} */
+const anyRows = core.table();
 const usersWithPlans = core.defineTables({
   version: 2,
   previous: users,
-  tables: { users: /** @type {typeof core.table<object>} */ (core.table)() },
+  tables: { users: anyRows },
   migrate: { users: (user) => ({ ...user, plan: 'free' }) },
   commands: {},
   queries: {},

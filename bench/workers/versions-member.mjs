@@ -73,9 +73,12 @@ const migrate = (account) => ({ ...account, name: account.name.toUpperCase() });
 
 /** @typedef {Account & { plan?: string }} User */
 
+/** @type {() => import('@raft/core').Table<User>} */
+const userTable = table;
+
 /** Each version has its own index functions, as in an application whose row type changes. */
 const userTables = () => ({
-  users: /** @type {typeof table<User>} */ (table)()
+  users: userTable()
     .index('byName', (user) => [user.name.toLowerCase()])
     .index('byVisits', (user) => [user.visits]),
 });
