@@ -36,3 +36,17 @@ test.each(['commands', 'rows'])(
     expect(t.logged('snapshot').filter(({ message }) => message.includes('installed'))).toEqual([]);
   },
 );
+
+test('next to large rows, which each snapshot encodes again, a snapshot waits for more writes', async () => {
+  const t = await startRows(scripted({ tables: { a: table(), b: table() } }), ['1'], { autoCheck: false });
+  // 16 MB need 125,000 writes.
+  for (const key of 'abcdefgh') await t.propose('1', (db) => void db.b.set(key, { text: 'x'.repeat(1_999_900) }));
+  await t.run(t.node('1').snapshot());
+  let writes = 0;
+  while (writes < 200_000 && !t.logged('snapshot').some(({ message }) => message.includes('early'))) {
+    await t.propose('1', update);
+    await t.clock.advance(1000);
+    writes += ROWS;
+  }
+  expect(writes).toBe(125_000);
+});

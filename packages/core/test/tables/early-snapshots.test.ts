@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineObjects, table } from '../../src/index.js';
+import { traitsOf } from '../../src/node/machine/traits.js';
 import { startRows } from './rows/support.js';
 import { script, scripted } from './support.js';
 
@@ -18,6 +19,16 @@ async function countEarlySnapshots(release: () => object): Promise<number> {
 
 test.each(['commands', 'rows'])('restored tables above 1 MiB take early snapshots with %s', async (replicate) => {
   expect(await countEarlySnapshots(scripted({ replicate, tables: { a: table() } }))).toBe(1);
+});
+
+test('a table reports the size of its large rows, after a snapshot and after a restore', async () => {
+  const release = scripted({ tables: { a: table() } });
+  const [first, second] = [release(), release()];
+  const t = await startRows(() => first, ['1']);
+  await t.propose('1', (db) => void [db.a.set('large', { text }), db.a.set('small', { n: 1 })]);
+  await t.run(t.node('1').snapshot());
+  await t.restart('1', () => second);
+  expect([first, second].map((machine) => traitsOf(machine).largeRowBytes!())).toEqual([1011, 1011]);
 });
 
 test('a large object, whose snapshot could block, takes none while the version with tables is held', async () => {

@@ -55,6 +55,8 @@ test.each<[string, Partial<SnapshotFacts>, unknown]>([
   ['a short replay of large tables', { ...tables, newEntries: 124_999 }, undefined],
   ['a long replay of tables', busy, due('early', 'full', false)],
   ['one of few entries', { ...tables, newEntries: 200, newRowWrites: 125_000 }, due('early', 'full', false)],
+  ['one next to large rows', { ...busy, largeRowBytes: 32e6, newEntries: 249_999 }, 128_000],
+  ['a longer one next to them', { ...busy, largeRowBytes: 32e6, newEntries: 250_000 }, due('early', 'full', false)],
   ['one soon after a snapshot', { ...busy, attemptedAt: NOW - 1 }, NOW + 9999],
   ['one during a transfer', { ...busy, isSending: true, sentAt: NOW }, 128_000],
   ['one after an interrupted transfer', { ...busy, sentAt: NOW - 1 }, NOW + 9999],

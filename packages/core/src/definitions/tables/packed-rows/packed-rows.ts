@@ -38,6 +38,8 @@ const WRITTEN = '\u0002';
  * replaces a record with a row, and `scan` packs the row again unless it is hot. Neither changes the contents, so both write to shared pages too.
  */
 export class PackedRows extends SortedPages<Slot> {
+  /** The size of the rows that are too long to pack, as of the last restore or complete scan. Each scan encodes them again. */
+  largeBytes = 0;
   readonly #written = Symbol('written');
   readonly #loaded = Symbol('loaded');
   #scans = 0;
@@ -141,6 +143,7 @@ export class PackedRows extends SortedPages<Slot> {
   /** Yields the rows as they were at the first `next`, and packs those for which `encode` returns a suitable text. */
   *scan(encode: (state: object) => Uint8Array | string): Generator<Encoded> {
     this.#scans++;
+    let largeBytes = 0;
     try {
       for (const page of this.pages()) {
         const pack = this.#createPacker();
@@ -158,11 +161,13 @@ export class PackedRows extends SortedPages<Slot> {
           } else {
             if (records !== '') yield records.replaceAll(WRITTEN, ',');
             records = '';
+            if (value !== undefined && value.length >= MAX_RECORD_LENGTH) largeBytes += value.length;
             yield [slot.key, value];
           }
         }
         yield records.replaceAll(WRITTEN, ',');
       }
+      this.largeBytes = largeBytes;
     } finally {
       this.#scans--;
     }

@@ -25,6 +25,7 @@ export async function readRows(
       throw new InvalidArgumentError(
         `cannot restore the snapshot: it has the table ${tableOf(id)}, which this definition lacks. If this is a rollback, return to the release that added the table, or add the table to this definition, which keeps its rows. To delete the rows, keep the table in this version, and add a version that drops it`,
       );
+    if (bytes.length >= MAX_RECORD_LENGTH) rows.largeBytes += bytes.length;
     const isCandidate = format.text !== undefined && record.length <= MAX_RECORD_LENGTH;
     // The first sample also reveals a snapshot of another codec.
     if (isCandidate && candidates++ % SAMPLE_INTERVAL === 0)
