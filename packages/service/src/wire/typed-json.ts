@@ -14,28 +14,30 @@ function plainOf(original: unknown, json: unknown): unknown {
 
 /**
  * Like {@link toPlainJson}, but if JSON cannot hold some values, adds the field `$types`, which maps the JSON Pointer (RFC 6901)
- * of each to its type. `raft-client call` restores them from that.
+ * of each to its type. `raft-client call` restores them from that. Returns undefined if the pointers alone exceed `maxLength`: each
+ * repeats the keys above its value, so they can be far longer than the rest.
  */
-export function toTypedJson(envelope: object): string {
-  const types: Record<string, string> = {};
-  /** The objects that are being printed, from the outermost one, and the key of each in the one before. */
-  const [holders, keys]: [unknown[], string[]] = [[], []];
+export function toTypedJson(envelope: object): string;
+export function toTypedJson(envelope: object, maxLength: number): string | undefined;
+export function toTypedJson(envelope: object, maxLength = Infinity): string | undefined {
+  const types: [pointer: string, type: string][] = [];
+  let length = 0;
+  /** The objects that are being printed, from the outermost one. */
+  const holders: { readonly object: unknown; readonly pointer: string }[] = [];
   const text = JSON.stringify(envelope, function (this: Record<string, unknown>, key: string, each: unknown) {
-    while (holders.length > 0 && holders.at(-1) !== this) {
-      holders.pop();
-      keys.pop();
-    }
+    while (holders.length > 0 && holders.at(-1)!.object !== this) holders.pop();
     const original = this[key];
     const type = original === undefined && !(key in this) ? 'hole' : typeOf(original);
-    if (type !== undefined) types[[...keys, key].map(escapeStep).join('/')] = type;
     const plain = plainOf(original, each);
-    if (typeof plain === 'object' && plain !== null) {
-      holders.push(plain);
-      keys.push(key);
-    }
+    const isHolder = typeof plain === 'object' && plain !== null;
+    if (type === undefined && !isHolder) return plain;
+    const pointer = holders.length === 0 ? '' : `${holders.at(-1)!.pointer}/${escapeStep(key)}`;
+    if (isHolder) holders.push({ object: plain, pointer });
+    if (type !== undefined && (length += pointer.length) <= maxLength) types.push([pointer, type]);
     return plain;
   });
-  return Object.keys(types).length === 0 ? text : `${text.slice(0, -1)},"$types":${JSON.stringify(types)}}`;
+  if (length > maxLength) return undefined;
+  return types.length === 0 ? text : `${text.slice(0, -1)},"$types":${JSON.stringify(Object.fromEntries(types))}}`;
 }
 
 const escapeStep = (key: string): string => key.replaceAll('~', '~0').replaceAll('/', '~1');

@@ -82,6 +82,19 @@ it('refuses a small row whose shared objects make its JSON too large, without ex
   expect(stringify.mock.calls.filter(([value]) => Object(value).key === 'large').length).toBe(0);
 });
 
+it('refuses a small row whose $types would repeat a long key too often', async () => {
+  const { node, fill } = await start(
+    defineTables({
+      version: 1,
+      tables: { zeros: table<object>() },
+      commands: { fill: (db) => void db.zeros.set('a', { ['k'.repeat(100_000)]: Array(10_000).fill(-0) }) },
+      queries: {},
+    }),
+  );
+  await fill();
+  await expect(browse(node, { table: 'zeros' }, patient)).rejects.toThrow('the row "a" is larger than 16 MiB');
+});
+
 it.each([
   [null, 'rows request'],
   [{ table: 1 }, 'table'],
