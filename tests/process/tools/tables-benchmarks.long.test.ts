@@ -16,6 +16,10 @@ test('the transfers benchmark runs replicated PostgreSQL', options, async ({ ski
   expect(results.at(-1)).toMatchObject({ system: 'PostgreSQL', callers: 60 });
 });
 
+test('the import benchmark stores every row', options, async () => {
+  expect(await runBenchmark('import', ['--rows', '2500'])).toMatchObject([{ rows: 2500, stored: 2500 }]);
+});
+
 test('the viewers benchmark brings every viewer up to date', options, async () => {
   const results = await runBenchmark('viewers', '--rounds 1 --seconds 1 --warm-up-calls 100 --viewers 100'.split(' '));
   expect(results).toMatchObject([
