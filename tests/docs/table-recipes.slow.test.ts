@@ -2,7 +2,6 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
@@ -11,7 +10,8 @@ import { blocksOf, sectionOf } from './documents.js';
 
 const recipes = 'docs/library/table-recipes.md';
 
-const lineOf = (key: string, email = `${key}@example.com`): string => `${JSON.stringify({ key, row: { email } })}\n`;
+const lineOf = (key: string, email = `${key}@example.com`, table?: string): string =>
+  `${JSON.stringify({ table, key, row: { email } })}\n`;
 
 test('the recipes import, correct, export and subscribe to rows on three servers', async () => {
   const base = await freeBasePort();
@@ -19,56 +19,55 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   const server = blockOf('docs/library/running-a-service.md', 'server.ts');
   const small = Array.from({ length: isLong ? 100_000 : 2500 }, (_, n) => lineOf(`user-${100_000 + n}`));
   // Together, these rows exceed the size limit of a command.
-  const large = Array.from({ length: 50 }, (_, n) => lineOf(`wide-${100 + n}`, '界'.repeat(30_000)));
-  // The export writes such numbers, so the import must accept them.
-  const lines = [
-    lineOf('ada'),
-    ...small,
-    ...large,
-    '{"key":"z","row":{"mass":6.02e+23,"big":1234567890123456800,"note":"\\"9007199254740993"}}\n',
-  ];
-  const { cwd, start, type } = createApplication({
-    ...Object.fromEntries(blocksOf(recipes).flatMap(({ file, text }) => (file ? [[file, withPorts(text)]] : []))),
-    'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
-  });
-  const [importing = '', exporting = ''] = read(recipes).match(/(?<=Run `)node [^`]+/g) ?? [];
+  const large = Array.from({ length: 50 }, (_, n) =>
+    lineOf(`wide-${100 + n}`, `${'w'.repeat(90_000)}${n}@example.com`),
+  );
+  const lines = [lineOf('ada'), ...small, ...large];
+  const { cwd, start, type } = createApplication(
+    {
+      ...Object.fromEntries(blocksOf(recipes).flatMap(({ file, text }) => (file ? [[file, withPorts(text)]] : []))),
+      'server.ts': withPorts(server.replace("{ wallets } from './v1.ts'", "{ users as wallets } from './users.ts'")),
+    },
+    undefined,
+    { RAFT_PEERS: withPorts('127.0.0.1:7021'), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '1m' },
+  );
+  const [importing = '', exporting = '', correcting = ''] = blocksOf(recipes)
+    .filter(({ language }) => language === 'sh')
+    .map(({ text }) => text.trim());
+  const failure = (code: number, text: string) => ({ code, stderr: expect.stringContaining(text) });
   await Promise.all(['1', '2', '3'].map((id) => start(`node server.ts ${id}`).says(/leader/)));
 
-  writeFileSync(join(cwd, 'users.jsonl'), `${lines.slice(0, 1500).join('')}{"key":`);
-  expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('SyntaxError') });
-  const [first, accented] = [lineOf('ada'), lineOf('zoe', 'zoé@example.com')];
-  for (const [content, problem] of [
-    [`${first}\r\n{"key":\n${first}`, 'line 3: SyntaxError'],
-    [Buffer.from(first + accented, 'latin1'), 'line 2: Error: not UTF-8'],
-    [Buffer.from(first, 'utf16le'), 'line 1: Error: not UTF-8'],
-    [
-      `${first}{"key":"x","row":{"id":1234567890123456789}}`,
-      'line 2: Error: 1234567890123456789 would become 1234567890123456800',
-    ],
-    [
-      `${first}{"key":"x\\\\","row":{"id":-9007199254740993,"parent":-9007199254740992}}`,
-      'line 2: Error: 9007199254740993 would become',
-    ],
-    [`${first}{"key":"x","row":{"id":1234567890123456789.00}}`, 'line 2: Error: 1234567890123456789.00 would become'],
-    [`${first}{"key":7,"row":{}}`, 'line 2: Error: key must be a string'],
-    [`${first}{"key":"x"}`, 'line 2: Error: row must be an object'],
+  // The final export shows that none of these files has left a row.
+  const first = lineOf('eve');
+  for (const [content, code, problem] of [
+    ['', 2, 'the input is empty'],
+    [`${first}{"key":"x","row":{"email":"x@example.com","cents":12345678901234567.89}}`, 2, 'line 2 has 1234'],
+    [first + lineOf('x', undefined, 'orders'), 1, 'it is a row of orders'],
+    [first + lineOf('eve', 'new@example.com'), 1, 'RAFT_DUPLICATE_KEY'],
+    [`${first}{"key":"x","row":{"email":"x@example.com","cents":"5"}}`, 1, 'with the key on line 2'],
+    [`${first}{"key":7,"row":{"email":"x@example.com"}}`, 1, 'string'],
   ] as const) {
     writeFileSync(join(cwd, 'users.jsonl'), content);
-    expect(await start(importing).ended).toMatchObject({ code: 1, stderr: expect.stringContaining(problem) });
+    expect(await start(importing).ended).toMatchObject(failure(code, problem));
   }
-  await type('node correct.ts');
-  expect((await start('node correct.ts').ended).stderr).toContain('the email is ada@example.org');
-  writeFileSync(join(cwd, 'users.jsonl'), `${lines.join('')}\n`);
-  await type(importing);
+  writeFileSync(join(cwd, 'users.jsonl'), lines.with(1500, lineOf('x', 'ada@example.com')).join(''));
+  const { code, stderr } = await start(`${importing} --output json`).ended;
+  const cause = { code: 'RAFT_DUPLICATE_VALUE', table: 'users', key: 'x', index: 'byEmail' };
+  expect([code, JSON.parse(stderr)]).toMatchObject([1, { error: { cause, skip: 1000 } }]);
+  writeFileSync(join(cwd, 'users.jsonl'), lines.join(''));
+  await type(`${importing} --skip 1000`);
+
+  await type(correcting);
+  expect(await start(correcting).ended).toMatchObject(failure(1, 'the email is ada@example.org'));
   await type(exporting);
   const exported = readFileSync(join(cwd, 'users.jsonl'), 'utf8').split(/(?<=\n)/);
-  const expected = lines.with(0, lineOf('ada', 'ada@example.org'));
+  const expected = lines.with(0, lineOf('ada', 'ada@example.org')).map((line) => `{"table":"users",${line.slice(1)}`);
   expect([exported.length, exported.findIndex((line, at) => line !== expected[at])]).toEqual([expected.length, -1]);
 
   const live = start('node live.ts');
   await Promise.all([live.says(/^first /m), live.says(/^second \{"items":\[\{"key":"user-100019"/m)]);
   // As saved on Windows, with a byte order mark and blank lines.
-  writeFileSync(join(cwd, 'users.jsonl'), `\uFEFF${lineOf('bob').trim()}\r\n\r\n \r\n`);
+  writeFileSync(join(cwd, 'users.jsonl'), `\uFEFF${lineOf('bob', undefined, 'users').trim()}\r\n\r\n \r\n`);
   await type(importing);
   await live.says(/^first .*"ada".*"bob".*"user-100018@example.com"\}\}\]\}$/m);
 });

@@ -48,7 +48,7 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   const start = (...args: string[]): RunningProgram => stopAfterTest(launch(process.execPath, args, { cwd }));
 
   const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
-  const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
+  const tools = ['vitest', 'typescript', '@types/node', 'zod'].map((name) => `${name}@${devDependencies[name]}`);
   await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
   await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 

@@ -76,7 +76,9 @@ function explain(failure: unknown, { skip, lines, pending }: Progress, line: num
   if (exitCodeOf(error) === undefined) return error;
 
   const applied = `applied ${plural(lines, 'line')}`;
-  const advice = skip === 0 ? 'nothing was applied' : `${applied}; continue with --skip ${skip}`;
+  // A rejected command may have changed something, unless it logs rows.
+  const advice =
+    skip === 0 ? `nothing was applied${pending ? ' before' : ''}` : `${applied}; continue with --skip ${skip}`;
   if (pending === undefined) return withContext(error as Error, `stopped (${advice})`, { skip });
   const [first, last] = [pending.lines[0]!, pending.lines.at(-1)!];
   const range = first === last ? `line ${first}` : `lines ${first}-${last}`;
