@@ -219,17 +219,17 @@ function Broken({
 }
 
 /** Keeps the URL in sync with the playback state without adding entries to the browser history. */
-function useUrlSync({ source, track, frame }: Playback): void {
+function useUrlSync({ source, track, frame, answers }: Playback): void {
   const isFirst = useRef(true);
   useEffect(() => {
     // Skip the first render, so that the initial URL is not overwritten before it is read.
     if (isFirst.current) return void (isFirst.current = false);
     let isLatest = true;
-    void writeLink({ source, frame, interventions: track.interventions }).then((link) => {
+    void writeLink({ source, frame, interventions: track.interventions, answers }).then((link) => {
       if (isLatest) history.replaceState(null, '', link);
     });
     return () => void (isLatest = false);
-  }, [source, track, frame]);
+  }, [source, track, frame, answers]);
 }
 
 function useKeys(keys: Readonly<Record<string, () => void>>): void {

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { verdictOf } from './playground/show.js';
 import type { Playback } from './playground/show.js';
 import type { Words } from './words/language.js';
 
@@ -36,10 +37,10 @@ export function LessonCard({ show, question, words, onAnswer, onNext }: LessonCa
   const latest = questions.findLastIndex((at, place) => at === frame && place < answers.length);
   const answered = text.questions[latest];
   if (answered !== undefined) {
-    const isRight = answers[latest] === lesson.questions[latest]?.right;
+    const verdict = verdictOf(show, latest);
     return (
       <section class="lesson" aria-live="polite">
-        <h2>{isRight ? ui.right : ui.wrong}</h2>
+        <h2>{verdict === 'skipped' ? answered.ask : ui[verdict]}</h2>
         <p>{answered.because}</p>
       </section>
     );

@@ -58,6 +58,23 @@ describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () =
     expect(lines.split('\n').length).toBeGreaterThan(40);
   });
 
+  it('still shows a wrong answer as wrong after a reload', async () => {
+    await visit('#lesson=election');
+    await page.locator('footer input').press('End');
+    await page.locator('.answers button').first().click();
+    const verdict = page.getByRole('heading', { name: 'Not quite.' });
+    await verdict.waitFor();
+    await expect.poll(() => page.url()).toMatch(/&a=0$/);
+    const asked = page.url();
+    await page.keyboard.press('ArrowRight');
+    await expect.poll(() => page.url()).not.toBe(asked);
+    const before = await frame();
+    await page.reload();
+    await expect.poll(frame).toBe(before);
+    await page.keyboard.press('ArrowLeft');
+    await verdict.waitFor();
+  });
+
   it('plays a core seed with the same log as in Node.js', async () => {
     await visit('#seed=5&nodes=3&n=99999');
     await page.getByText('all checks passed').waitFor();

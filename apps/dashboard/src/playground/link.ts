@@ -12,6 +12,8 @@ export interface PageState {
   /** The frame number. If undefined, the page opens at a seed's failure, at the first partition, or at the start. */
   readonly frame: number | undefined;
   readonly interventions: readonly Intervention[];
+  /** The answers that the user chose in a lesson. */
+  readonly answers?: readonly (number | undefined)[];
 }
 
 /** The most nodes that fit in the diagram. */
@@ -20,8 +22,8 @@ export const MAX_NODES = 9;
 /** The longest script that a link can hold. Compressed data can expand a thousandfold. */
 export const MAX_SCRIPT_BYTES: number = 256 * 1024;
 
-/** `#s=commit-figure-8&n=42&do=17:crash+1~25:heal`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
-export async function writeLink({ source, frame, interventions }: PageState): Promise<string> {
+/** `#s=commit-figure-8&n=42&do=17:crash+1~25:heal`, `#lesson=write&n=9&a=1`, `#seed=8123&n=42`, `#simulate=7&faults=0,3` */
+export async function writeLink({ source, frame, interventions, answers = [] }: PageState): Promise<string> {
   const fields = new URLSearchParams();
   if (source.type === 'script') fields.set('p', await compress(source.text));
   else if (source.type === 'seed') {
@@ -30,6 +32,7 @@ export async function writeLink({ source, frame, interventions }: PageState): Pr
     if (source.nodes !== undefined) fields.set('nodes', String(source.nodes));
   } else fields.set(source.type === 'lesson' ? 'lesson' : 's', source.name);
   if (frame !== undefined && (frame > 0 || source.type === 'seed')) fields.set('n', String(frame));
+  if (answers.some((answer) => answer !== undefined)) fields.set('a', answers.join('.'));
   if (interventions.length > 0) fields.set('do', interventions.map(({ at, line }) => `${at}:${line}`).join('~'));
   return `#${fields.toString().replaceAll('%3A', ':').replaceAll('%3E', '>').replaceAll('%7E', '~')}`;
 }
@@ -44,7 +47,13 @@ export async function readLink(hash: string): Promise<PageState | undefined> {
     const [, at, line] = /^(\d+):(.+)$/.exec(text) ?? [];
     return at === undefined || line === undefined ? [] : [{ at: Number(at), line }];
   });
-  return { source, frame: number ?? (source.type === 'seed' ? undefined : 0), interventions };
+  const answers = fields.get('a')?.split('.').map(wholeNumber);
+  return {
+    source,
+    frame: number ?? (source.type === 'seed' ? undefined : 0),
+    interventions,
+    ...(answers && { answers }),
+  };
 }
 
 /** Parses a non-negative integer. Returns undefined for any other text. */

@@ -16,8 +16,8 @@ export interface Playback {
   readonly lesson: Lesson | undefined;
   /** The frames at which the lesson asks a question. Empty once the user has intervened. */
   readonly questions: readonly number[];
-  /** The indexes of the answers that the user chose. */
-  readonly answers: readonly number[];
+  /** The indexes of the answers that the user chose, or undefined for a question that a link has skipped. */
+  readonly answers: readonly (number | undefined)[];
 }
 
 export const initialState: PageState = { source: { type: 'lesson', name: 'election' }, frame: 0, interventions: [] };
@@ -34,8 +34,10 @@ export function open(place: PageState, { scenarios }: PageData): Playback | unde
   track.playScript();
   const frame = place.frame ?? Math.max(0, track.frames.findIndex(isSplit));
   const questions = lesson === undefined || interventions.length > 0 ? [] : questionFrames(track, lesson);
-  // When a link points past a question, treat that question as answered.
-  const answers = questions.filter((at) => at < frame).map((_, place) => lesson?.questions[place]?.right ?? 0);
+  const { answers: chosen = [] } = place;
+  const answers = questions
+    .filter((at, number) => at < frame || number < chosen.length)
+    .map((_, number) => chosen[number]);
   return go({ source, track, frame, lesson, questions, answers }, frame);
 }
 
@@ -52,6 +54,12 @@ const isSplit = ({ event }: Frame): boolean => event.type === 'command' && event
 /** Returns the index of the unanswered question at the current frame, if any. */
 export function openQuestion({ questions, answers, frame }: Playback): number | undefined {
   return questions[answers.length] === frame ? answers.length : undefined;
+}
+
+/** Judges the answer to a question that is no longer open. */
+export function verdictOf({ answers, lesson }: Playback, question: number): 'right' | 'wrong' | 'skipped' {
+  if (answers[question] === undefined) return 'skipped';
+  return answers[question] === lesson?.questions[question]?.right ? 'right' : 'wrong';
 }
 
 /** Seeks to a frame, stopping at the first unanswered question. */
