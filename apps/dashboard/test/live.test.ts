@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findHeapProblems } from '../src/live/app-problems.js';
+import { describeCostScope } from '../src/live/cost-scope.js';
 import { follow } from '../src/live/flows.js';
 import { addSample } from '../src/live/history.js';
 import type { Sample } from '../src/live/history.js';
@@ -242,4 +243,15 @@ it("charts the serving node's heap, and warns while it is almost full", () => {
   expect(say(findHeapProblems({ ...report(), heap }))).toContain('heap of node 1 is 75% full');
   expect(findHeapProblems({ ...report(), heap: { ...heap, liveBytes: 100, isHigh: false } })).toEqual([]);
   expect(findHeapProblems(report())).toEqual([]);
+});
+
+describe('the costliest calls', () => {
+  it('name their node, and point to the leader only if this node does not run commands', () => {
+    const scope = (given: Partial<LiveReport>): string => describeCostScope({ ...report(), ...given }, en);
+    expect(scope({ self: '2', storesRows: true })).toMatch(/^On node 2, .* open the dashboard of node 1\.$/);
+    expect(scope({ self: '1', storesRows: true })).toBe('On node 1, since it started.');
+    expect(scope({ self: '2' })).toBe('On node 2, since it started.');
+    const { nodes } = report({ 1: 'silent', 2: { leaderId: undefined } });
+    expect(scope({ self: '2', storesRows: true, nodes })).toContain('knows of no leader');
+  });
 });

@@ -31,7 +31,11 @@ export function Application({ app, showsRows, words }: Props): JSX.Element {
               <Fact key={name} name={name} value={words.count(rows)} />
             ))}
           </dl>
-          {showsRows && <a href={routeUrl('rows')}>{words.browseRows}</a>}
+          {showsRows && (
+            <p>
+              <a href={routeUrl('rows')}>{words.browseRows}</a> <span class="hint">{words.rowsNeedAdmin}</span>
+            </p>
+          )}
         </div>
       )}
     </section>

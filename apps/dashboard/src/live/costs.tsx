@@ -1,14 +1,15 @@
 import type { JSX } from 'preact';
-import type { CallReport } from './report.js';
+import { describeCostScope } from './cost-scope.js';
+import type { LiveReport } from './report.js';
 import type { LiveWords } from './words.en.js';
 
 interface CostsProps {
-  readonly calls: readonly CallReport[];
+  readonly report: LiveReport;
   readonly words: LiveWords;
 }
 
 /** Lists the commands and queries on which the serving node has spent the most time. */
-export function Costs({ calls, words }: CostsProps): JSX.Element {
+export function Costs({ report, words }: CostsProps): JSX.Element {
   return (
     <section class="costs">
       <h2>{words.costliest}</h2>
@@ -21,7 +22,7 @@ export function Costs({ calls, words }: CostsProps): JSX.Element {
           </tr>
         </thead>
         <tbody>
-          {calls.map(({ kind, name, runs, totalMs }) => (
+          {report.costliest?.map(({ kind, name, runs, totalMs }) => (
             <tr key={`${kind} ${name}`}>
               <th scope="row">
                 <bdi>{name}</bdi> <small>{words.callKinds[kind]}</small>
@@ -33,9 +34,7 @@ export function Costs({ calls, words }: CostsProps): JSX.Element {
           ))}
         </tbody>
       </table>
-      <p class="hint">
-        {words.costScope} {calls.some(({ name }) => name === '$rows') && words.rowsCost}
-      </p>
+      <p class="hint">{describeCostScope(report, words)}</p>
     </section>
   );
 }

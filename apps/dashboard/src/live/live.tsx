@@ -7,10 +7,10 @@ import { PreferenceButtons, useLanguage } from '../preferences.js';
 import { languages } from '../words/language.js';
 import { findAppProblems, findHeapProblems } from './app-problems.js';
 import { Application } from './application.js';
+import { ConnectionNotice } from './connection-notice.js';
 import { Costs } from './costs.js';
 import { Controls } from './controls.js';
 import { useFeed } from './feed.js';
-import type { Feed } from './feed.js';
 import { Figures } from './figures.js';
 import { follow } from './flows.js';
 import type { Flow } from './flows.js';
@@ -67,19 +67,20 @@ export function Live(): JSX.Element {
     <div class={`app live ${feed.state}`}>
       <header>
         <h1>
-          <span class={`pulse ${health?.state ?? ''}`} /> {report?.clusterId ?? ui.title} <small>{words.live}</small>
+          <span class={`pulse ${health?.state ?? ''}`} /> {report?.clusterId ?? ui.title}{' '}
+          <small>{report?.self === undefined ? words.live : words.liveFrom(nameOf(report.self, report))}</small>
         </h1>
         <a class="home" href="#lesson=election">
           {words.lessons}
         </a>
         <PreferenceButtons language={language} setLanguage={setLanguage} ui={ui} />
       </header>
-      <Connection feed={feed} words={words} />
+      <ConnectionNotice feed={feed} words={words} />
       {report?.hidesNames && <p class="notice">{words.networkView}</p>}
       <main>
         {health !== undefined && <Health {...health} words={words} />}
         {report?.app && <Application app={report.app} showsRows={report.showsRows === true} words={words} />}
-        {report?.costliest && <Costs calls={report.costliest} words={words} />}
+        {report?.costliest && <Costs report={report} words={words} />}
         {hasWork && store}
         <div class="raft">
           {(hasWork || (report?.app ?? report?.costliest) !== undefined) && <h2>{words.raft}</h2>}
@@ -173,25 +174,5 @@ function Health({ state, messages, words }: ClusterHealth & { readonly words: Li
       ))}
       {state === 'attention' && <p class="hint">{words.nodesAreUp}</p>}
     </div>
-  );
-}
-
-/** Shows the connection state while disconnected, and prompts for a token if the server requires one. */
-function Connection({ feed, words }: { readonly feed: Feed; readonly words: LiveWords }): JSX.Element | null {
-  const { state, setToken } = feed;
-  if (state === 'open') return null;
-  if (state !== 'needsToken') return <p class="notice">{state === 'lost' ? words.lost : words.connecting}</p>;
-  return (
-    <form
-      class="notice"
-      onSubmit={(event) => {
-        event.preventDefault();
-        setToken(event.currentTarget.querySelector('input')?.value.trim() ?? '');
-      }}
-    >
-      <p>{words.token}</p>
-      <input type="password" name="token" required autocomplete="current-password" aria-label={words.tokenLabel} />
-      <button type="submit">{words.tokenSend}</button>
-    </form>
   );
 }

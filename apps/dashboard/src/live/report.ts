@@ -15,6 +15,8 @@ export interface LiveReport {
   readonly app?: AppReport;
   /** The commands and queries on which the serving node has spent the most time, in descending order. */
   readonly costliest?: readonly CallReport[];
+  /** Present if the serving node has stored the row changes of a command. */
+  readonly storesRows?: true;
   /** The serving node's JavaScript heap, once it has been measured. */
   readonly heap?: { readonly liveBytes: number; readonly limitBytes: number; readonly isHigh: boolean };
   /** Present if the nodes run the key-value store. */

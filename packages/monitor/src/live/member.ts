@@ -28,6 +28,7 @@ export function memberSource(instruments: Instruments): { report(showNames: bool
         waitingFor: own.autopilot?.waitingFor,
         app: appOf(Object.keys(own.membership.addresses), nodes),
         ...(costliest.length > 0 && { costliest }),
+        ...(used.some(({ name }) => name === '$rows') && { storesRows: true }),
         heap: heapUsage(),
         store: instruments.machineOverview?.(showNames),
       };

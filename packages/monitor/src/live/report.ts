@@ -36,6 +36,8 @@ export interface LiveReport {
   readonly app?: AppReport | undefined;
   /** The commands and queries on which the reporting node has spent the most time, in descending order. Absent if none has run. */
   readonly costliest?: readonly CallCost[];
+  /** Present if the reporting node has stored the row changes of a command. */
+  readonly storesRows?: true;
   /** The reporting node's heap, once it has been measured. */
   readonly heap?: HeapUsage | undefined;
   /** See `Instruments.machineOverview`. */
