@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { defineTables, table } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { monitor } from '@raft/monitor';
 import { expect, it, onTestFinished } from 'vitest';
-import { listen } from '../../../packages/monitor/test/support.js';
 import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
+import { serveMounted } from './serve.js';
 
 it.skipIf(chromiumPath === undefined)('browses the rows from the dashboard, under a mount path', async () => {
   const hostile = '<img src=x onerror=alert(1)>\u202e';
@@ -34,15 +33,7 @@ it.skipIf(chromiumPath === undefined)('browses the rows from the dashboard, unde
     showRows: true,
     tokens: (token) => (token === 'read' || token === 'admin' ? { name: token, role: token } : undefined),
   });
-  // Only the built package has the dashboard.
-  const dashboard = readFileSync(new URL('../../../packages/monitor/dist/page.html.gz', import.meta.url));
-  const address = await listen((request, response) => {
-    const url = request.url!.replace(/^\/admin\/raft\/?/, '/');
-    if (url === request.url) response.writeHead(404).end();
-    else if (url === '/')
-      response.writeHead(200, { 'content-type': 'text/html', 'content-encoding': 'gzip' }).end(dashboard);
-    else handler(Object.assign(request, { url }), response);
-  });
+  const url = await serveMounted(handler);
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   const { page } = browser;
@@ -52,13 +43,13 @@ it.skipIf(chromiumPath === undefined)('browses the rows from the dashboard, unde
     Promise.all([page.waitForEvent('load'), page.getByRole(role, { name, exact: true }).click()]);
   const keys = (): Promise<string[]> => page.getByRole('rowheader').allInnerTexts();
 
-  await page.goto(`http://${address}/admin/raft`);
+  await page.goto(url);
   await page.locator('input[name=token]').fill('read');
   await page.keyboard.press('Enter');
   await click('link', 'Browse the rows');
   const earlierProblems = browser.problems.length;
   await click('link', 'users');
-  expect(page.url()).toBe(`http://${address}/admin/raft/rows?table=users`);
+  expect(page.url()).toBe(`${url}/rows?table=users`);
   expect(await page.getByRole('columnheader').allInnerTexts()).toEqual(['key', 'city', 'age', 'note']);
   expect(await page.getByRole('cell').nth(2).innerText()).toBe('"<img src=x onerror=alert(1)>\\u202e"');
   expect(await accessibilityViolations(page)).toEqual([]);

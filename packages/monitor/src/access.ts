@@ -43,10 +43,17 @@ export function missingToken(headers: IncomingHttpHeaders, tokens: Tokens): stri
   return "unknown token; use one from the server's tokens option or --auth-tokens file";
 }
 
-/** A link cannot carry a bearer token, so this also accepts the token as the password of HTTP Basic authentication. */
-export function isAdmin(headers: IncomingHttpHeaders, tokens: Tokens | undefined): boolean {
+/**
+ * Returns why a request may not read rows, or undefined. A link cannot carry a bearer token, so this also accepts the token as the
+ * password of HTTP Basic authentication.
+ */
+export function missingAdmin(headers: IncomingHttpHeaders, tokens: Tokens | undefined): string | undefined {
   const token = bearerToken(headers) ?? basicPassword(headers);
-  return token !== undefined && tokens?.(token)?.role === 'admin';
+  const needsAdmin = 'reading rows requires a token with the admin role';
+  if (token === undefined) return needsAdmin;
+  const role = tokens?.(token)?.role;
+  if (role === 'admin') return undefined;
+  return role === undefined ? `invalid token; ${needsAdmin}` : `${needsAdmin}, and this token has the ${role} role`;
 }
 
 function bearerToken({ authorization = '' }: IncomingHttpHeaders): string | undefined {

@@ -3,6 +3,7 @@ import { joinCluster } from '@raft/embedded';
 import type { Tokens } from '@raft/service';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { freeBasePort } from '../../../tests/support/ports.js';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { monitor } from '../src/index.js';
 import type { MonitorOptions } from '../src/index.js';
@@ -13,9 +14,9 @@ skipStalls();
 const shop = defineTables({
   version: 1,
   replicate: 'rows',
-  tables: { users: table<{ city: string }>().index('byCity', ({ city }) => [city]) },
+  tables: { users: table<{ city: string | number }>().index('byCity', ({ city }) => [city]) },
   commands: {
-    put(db, keys: string[], row: { city: string }) {
+    put(db, keys: string[], row: { city: string | number }) {
       for (const key of keys) db.users.set(key, row);
     },
   },
@@ -38,7 +39,8 @@ async function serve(options: MonitorOptions, shared: boolean = false) {
   onTestFinished(() => host.close());
   const cluster = shared ? await joinCluster(common) : host;
   onTestFinished(() => cluster.close());
-  const put = (keys: string[], row: { city: string }) => cluster.app.propose(['put', keys, row], { timeoutMs: 60_000 });
+  const put = (keys: string[], row: { city: string | number }) =>
+    cluster.app.propose(['put', keys, row], { timeoutMs: 60_000 });
   await put(['ada'], { city: 'paris' });
   const address = await listen(monitor(cluster, options));
   async function get(search: string, authorization: string = 'Bearer admin') {
@@ -72,7 +74,9 @@ it('needs the admin role, and accepts a password only for the rows', async () =>
     const { status, headers, text } = await get('?table=users', authorization);
     expect([status, headers.get('www-authenticate')]).toEqual([401, expect.stringMatching(/^Basic /)]);
     expect(text).not.toMatch(/users|paris/);
+    expect(headers.get('content-type')).toMatch(/^text\/html/);
   }
+  expect((await get('', basic(':write'))).text).toContain('this token has the write role');
   for (const authorization of ['Bearer admin', basic(':admin'), basic('anyone:admin')])
     expect((await get('?table=users', authorization)).text).toContain('paris');
   expect(await showsLink()).toBe(true);
@@ -90,6 +94,8 @@ it('shows keys, field names, values and parameters only as text', async () => {
   await put([text], row);
   const list = await get('?table=users');
   expect(list.headers.get('content-security-policy')).toMatch(/^default-src 'none';(?!.*script)/);
+  // A wide table scrolls in this element, instead of widening the page.
+  expect(list.text).toMatch(/<div role="region"[^>]*>\s*<table>/);
   expect(list.headers.get('cache-control')).toBe('no-store');
   const encoded = encodeURIComponent(text);
   const parameters = ['key', 'from', 'index', 'match', 'after', encoded].map(
@@ -98,6 +104,56 @@ it('shows keys, field names, values and parameters only as text', async () => {
   for (const search of ['?table=users', rowLinks(list.text)[0]!, `?table=${encoded}`, ...parameters])
     expect((await get(search)).text).not.toMatch(/<i\b|&lt;|\u202e|"'/);
   expect(unescape(list.text)).toContain(String.raw`<td>"\"'><i>\u202e\u001b&lt;"</td>`);
+});
+
+it('searches an index for a plain value, as a string or else as a number', async () => {
+  const { put, get } = await serve({ tokens, showRows: true });
+  const cities = { mail: 'ada@example.com', code: '75001', number: 30, zeros: '030', bracket: '[x' };
+  for (const [key, city] of Object.entries(cities)) await put([key], { city });
+  for (const [key, match] of Object.entries({ ...cities, bracket: '"[x"' })) {
+    const { text } = await get(`?table=users&index=byCity&match=${encodeURIComponent(match)}`);
+    expect(rowLinks(text)).toEqual([`?table=users&key=${key}`]);
+  }
+});
+
+it.each([
+  ['full pages', 101, 1, '?table=users&from=u'],
+  ['an index', 101, 1, '?table=users&index=byCity&match=x'],
+  ['pages that large rows cut short', 7, 100_000, '?table=users&from=u'],
+])('pages back and forth through %s, without skipping a row', async (_, count, length, start) => {
+  const { put, get } = await serve({ tokens, showRows: true });
+  const keys = Array.from({ length: count }, (_, n) => `u${100 + n}`);
+  for (const key of keys) await put([key], { city: 'x'.repeat(length) });
+  const linkOf = (page: string, rel: string) => linksOf(page, new RegExp(`href="([^"]*)" rel="${rel}"`, 'g'))[0];
+  async function walk(first: string, rel: string): Promise<string[]> {
+    const link = linkOf(first, rel);
+    return link === undefined ? [first] : [first, ...(await walk((await get(link)).text, rel))];
+  }
+  const forward = await walk((await get(start)).text, 'next');
+  const backward = await walk(forward.at(-1)!, 'prev');
+  const again = await walk(backward.at(-1)!, 'next');
+  for (const pages of [forward, backward.toReversed(), again])
+    expect([pages.length, pages.flatMap(rowLinks)]).toEqual([3, keys.map((key) => `?table=users&key=${key}`)]);
+});
+
+it('suggests an export command with the address and the transport, or from a backup if the node has no port', async () => {
+  const commandOf = (page: string): string => unescape(/<code>(.*?)<\/code>/s.exec(page)![1]!);
+  const { get } = await serve({ tokens, showRows: true });
+  expect(commandOf((await get('?table=users')).text)).toBe('raft-client rows users --backup FILE --csv');
+
+  const peer = `127.0.0.1:${(await freeBasePort()) + 1}`;
+  const cluster = await joinCluster({
+    id: 'a',
+    peers: { a: peer },
+    directory: temporaryDirectory(),
+    stateMachine: shop,
+    logger() {},
+  });
+  onTestFinished(() => cluster.close());
+  await cluster.ready();
+  const address = await listen(monitor(cluster, { tokens, showRows: true }));
+  const response = await fetch(`http://${address}/rows?table=users`, { headers: { authorization: 'Bearer admin' } });
+  expect(commandOf(await response.text())).toBe(`raft-client rows users --all --csv --peers ${peer} --transport tcp`);
 });
 
 describe.each([false, true])('with shared: %s', (shared) => {
@@ -130,9 +186,10 @@ describe.each([false, true])('with shared: %s', (shared) => {
     for (const [search, status, message] of [
       ['?table=user', 400, 'no such table'],
       ['?table=users&index=byAge', 400, 'has no index byAge'],
-      ['?table=users&index=byCity&match=oslo', 400, 'must be a JSON array'],
+      ['?table=users&index=byCity&match=[oslo', 400, 'must be a JSON array'],
       ['?table=users&indx=byCity', 400, 'unknown parameter'],
       ['?table=users&key=a&from=b', 400, 'use only one of'],
+      ['?table=users&after=a&before=b', 400, 'use only one of'],
       ['?key=ada', 400, 'needs a table'],
       ['?table=users&key=ad', 404, 'row not found'],
     ] as const)

@@ -21,11 +21,12 @@ export interface GrpcConnectorOptions extends NetworkConnectorOptions {
 export function grpcConnector(options: GrpcConnectorOptions = {}): Connector {
   const { callPath = defaultCallPath } = options;
   serviceOf(callPath);
-  return networkConnector(options, {
+  const connector = networkConnector(options, {
     limits: withDefaults(options.limits),
     connect: (dialOptions) => new GrpcOutbound(dialOptions, callPath),
     headerBytes: callOverheadBytes,
     // Send bursts as one message: HTTP/2 writes only at the end of the event-loop iteration anyway.
     splitsBursts: false,
   });
+  return { ...connector, protocol: { name: 'grpc', usesTls: options.tls !== undefined } };
 }

@@ -16,10 +16,11 @@ export interface TcpConnectorOptions extends NetworkConnectorOptions {
  * with that attempt's error and `delivered: 'no'`. Throws `InvalidArgumentError`.
  */
 export function tcpConnector(options: TcpConnectorOptions = {}): Connector {
-  return networkConnector(options, {
+  const connector = networkConnector(options, {
     limits: withDefaults(options.limits),
     connect: (dialOptions) => new TcpOutbound(dialOptions),
     headerBytes: 0,
     splitsBursts: true,
   });
+  return { ...connector, protocol: { name: 'tcp', usesTls: options.tls !== undefined } };
 }

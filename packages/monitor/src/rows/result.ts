@@ -3,7 +3,13 @@ import { browse } from '@raft/service/internal';
 import type { RowsQuery } from '@raft/service/internal';
 
 /** A failure is a value, because an error would lose its code on the way from another process. */
-export type RowsResult = { readonly json: string } | { readonly status: 400 | 503; readonly error: string };
+export type RowsResult =
+  | {
+      readonly json: string;
+      /** With the list of tables: how `raft-client` reaches the node, if it can. */
+      readonly clientFlags?: readonly string[] | undefined;
+    }
+  | { readonly status: 400 | 503; readonly error: string };
 
 /** Shorter than the timeout of `ClusterSource`, so that the node's own explanation arrives. */
 const timeoutMs = 2500;

@@ -4,7 +4,7 @@ import { rangeOfKey } from '@raft/service/internal';
 import type { RowsQuery } from '@raft/service/internal';
 
 const PAGE_ROWS = 50;
-const names = ['table', 'key', 'from', 'index', 'match', 'after'] as const;
+const names = ['table', 'key', 'from', 'index', 'match', 'after', 'before'] as const;
 
 /** The parameters of the page's URL, as text. */
 export type Search = { readonly [Name in (typeof names)[number]]?: string | undefined };
@@ -27,19 +27,21 @@ export function urlOf(search: Search): string {
 }
 
 /** Throws {@link InvalidArgumentError}. */
-export function queryOf({ table, key, from, index, match, after }: Search): RowsQuery {
-  if (table === undefined && (key ?? from ?? index ?? match ?? after) !== undefined)
+export function queryOf({ table, key, from, index, match, after, before }: Search): RowsQuery {
+  if (table === undefined && (key ?? from ?? index ?? match ?? after ?? before) !== undefined)
     throw new InvalidArgumentError('a search needs a table');
   if ([key, from, index].filter((given) => given !== undefined).length > 1)
     throw new InvalidArgumentError('use only one of key, from and index');
+  if (after !== undefined && before !== undefined) throw new InvalidArgumentError('use only one of after and before');
   return {
     table,
     index,
-    after,
+    after: after ?? before,
+    reverse: before !== undefined,
     limit: PAGE_ROWS,
     ...(key !== undefined && rangeOfKey(parseKey(key))),
     ...(from !== undefined && { from: parseKey(from) }),
-    ...(match !== undefined && { match: parseJson(match, 'match', 'a JSON array, such as ["paris"]') as unknown[] }),
+    ...(match !== undefined && { match: parseMatch(match) }),
   };
 }
 
@@ -52,8 +54,16 @@ export function formatKey(key: string): string {
   return isPlain ? key : escapeControls(JSON.stringify(key));
 }
 
-function parseKey(text: string): string {
-  return text.startsWith('"') ? (parseJson(text, 'key', 'a JSON string if it starts with a quote') as string) : text;
+export const isNumeric = (text: string): boolean => /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text);
+
+/** Text that is not an array is the first part of the index value. */
+function parseMatch(text: string): unknown[] {
+  if (!text.startsWith('[')) return [parseKey(text, 'match')];
+  return parseJson(text, 'match', 'a JSON array if it starts with a bracket, such as ["paris", 30]') as unknown[];
+}
+
+function parseKey(text: string, name: string = 'key'): string {
+  return text.startsWith('"') ? (parseJson(text, name, 'a JSON string if it starts with a quote') as string) : text;
 }
 
 function parseJson(text: string, name: string, expected: string): unknown {

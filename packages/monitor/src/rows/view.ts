@@ -1,7 +1,8 @@
-import type { Page } from '@raft/core';
+import { shellWord } from '@raft/core/internal';
 import type { TableInfo } from '@raft/core/internal';
 import { html } from './html.js';
 import type { Markup } from './html.js';
+import type { Listing } from './listing.js';
 import { formatKey, urlOf } from './search.js';
 import type { Search } from './search.js';
 
@@ -9,8 +10,10 @@ import type { Search } from './search.js';
 export interface View {
   search: Search;
   tables: readonly TableInfo[];
-  page?: Page<unknown>;
+  clientFlags?: readonly string[] | undefined;
+  listing?: Listing | undefined;
   error?: string;
+  needsSignIn?: boolean;
 }
 
 /** Rows with more distinct fields than this are shown as JSON in one column. */
@@ -31,7 +34,8 @@ const style = html`<style>
     background: light-dark(#fcfbf8, #15181d);
   }
   body {
-    margin: 1.5rem 2rem;
+    margin: 1.5rem clamp(1rem, 4vw, 2rem);
+    overflow-wrap: anywhere;
   }
   h1 {
     font-size: 1.3rem;
@@ -58,7 +62,17 @@ const style = html`<style>
     gap: 0.5rem 2rem;
     margin: 1rem 0;
   }
+  label,
+  input,
+  select {
+    display: inline-block;
+    max-width: 100%;
+  }
+  [role='region'] {
+    overflow-x: auto;
+  }
   table {
+    width: max-content;
     border-collapse: collapse;
   }
   th,
@@ -81,7 +95,6 @@ const style = html`<style>
   td,
   pre {
     white-space: pre-wrap;
-    overflow-wrap: break-word;
   }
   th,
   td {
@@ -96,7 +109,7 @@ const style = html`<style>
   }
 </style>`;
 
-export function renderPage({ search, tables, page, error }: View): string {
+export function renderPage({ search, tables, clientFlags, listing, error, needsSignIn }: View): string {
   const table = tables.find(({ name }) => name === search.table);
   return html`<!doctype html>
     <html lang="en">
@@ -112,10 +125,29 @@ export function renderPage({ search, tables, page, error }: View): string {
       </header>
       <main>
         ${table && forms(table, search)} ${error !== undefined && html`<p role="alert">${error}</p>`}
-        ${page && (search.key === undefined ? rowList(page, search) : singleRow(page))}
+        ${needsSignIn === true && html`<p><a href="">Sign in</a>, and enter the token as the password, with any user name.</p>`}
+        ${listing && (search.key === undefined ? [rowList(listing, search), pageLinks(listing, search)] : singleRow(listing))}
       </main>
-      ${table && html`<footer>To export this table, run <code>raft-client rows ${table.name} --all --csv</code></footer>`}
+      ${table && footer(table, clientFlags)}
     </html>`.source;
+}
+
+function footer({ name }: TableInfo, flags: View['clientFlags']): Markup {
+  const words = [
+    'raft-client',
+    'rows',
+    name,
+    ...(flags === undefined ? ['--backup', 'FILE'] : ['--all']),
+    '--csv',
+    ...(flags ?? []),
+  ];
+  const command = html`<code>${words.map((word) => shellWord(word)).join(' ')}</code>`;
+  if (flags === undefined) return html`<footer>To export this table, save a backup, and run ${command}</footer>`;
+  return html`<footer>
+    To export this table, run ${command}<br />
+    If the node requires a token, set <code>RAFT_TOKEN</code>.
+    ${flags.includes('--tls') && html`With a private CA, add <code>--tls-ca</code>, and if the node requires a client certificate, <code>--tls-cert</code> and <code>--tls-key</code>.`}
+  </footer>`;
 }
 
 function tableLink({ name, rows, isUnknown }: TableInfo, isCurrent: boolean): Markup {
@@ -133,7 +165,7 @@ function forms({ name, indexes }: TableInfo, { key, from, index, match }: Search
     <select id="index" name="index">
       ${options}
     </select>
-    <label>Match <input name="match" value="${match}" placeholder='["paris", 30]' /></label>`;
+    <label>Match <input name="match" value="${match}" placeholder='paris or ["paris", 30]' /></label>`;
   return html`<search>
     ${form(html`<label>Key <input name="key" value="${key}" required /></label>`, 'Show')}
     ${form(html`<label>From key <input name="from" value="${from}" /></label>`, 'List')}
@@ -141,11 +173,11 @@ function forms({ name, indexes }: TableInfo, { key, from, index, match }: Search
   </search>`;
 }
 
-function singleRow({ items: [item] }: Page<unknown>): Markup | undefined {
+function singleRow({ items: [item] }: Listing): Markup | undefined {
   return item && html`<pre>${JSON.stringify(item.row, undefined, 2)}</pre>`;
 }
 
-function rowList({ items, next }: Page<unknown>, search: Search): Markup {
+function rowList({ items }: Listing, search: Search): Markup {
   if (items.length === 0) return html`<p>No rows.</p>`;
   const columns = columnsOf(items.map(({ row }) => row));
   const lines = items.map(({ key, row }) => {
@@ -157,7 +189,8 @@ function rowList({ items, next }: Page<unknown>, search: Search): Markup {
       ${values.map((value) => html`<td>${shorten(JSON.stringify(value) ?? '')}</td>`)}
     </tr>`;
   });
-  return html`<table>
+  return html`<div role="region" aria-label="Rows" tabindex="0">
+    <table>
       <thead>
         <tr>
           ${['key', ...(columns ?? ['row'])].map((name) => html`<th scope="col">${formatKey(name)}</th>`)}
@@ -167,7 +200,16 @@ function rowList({ items, next }: Page<unknown>, search: Search): Markup {
         ${lines}
       </tbody>
     </table>
-    ${next !== undefined && html`<p><a href="${urlOf({ ...search, after: next })}" rel="next">Next page</a></p>`}`;
+  </div>`;
+}
+
+function pageLinks({ previous, next }: Listing, { after, before, ...search }: Search): Markup {
+  const isFirst = after === undefined && (before === undefined || (previous === undefined && next !== undefined));
+  return html`<nav aria-label="Pages">
+    ${!isFirst && html`<a href="${urlOf(search)}">First page</a>`}
+    ${previous !== undefined && html`<a href="${urlOf({ ...search, before: previous })}" rel="prev">Previous page</a>`}
+    ${next !== undefined && html`<a href="${urlOf({ ...search, after: next })}" rel="next">Next page</a>`}
+  </nav>`;
 }
 
 /** Returns undefined if the rows do not fit in columns. */
