@@ -3,6 +3,7 @@ import { run, start } from '../../../tests/process/support/programs.js';
 import type { RunningProgram } from '../../../tests/process/support/programs.js';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
+import { formatIndex } from '../src/live/units.js';
 import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
@@ -56,17 +57,20 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
     expect(second).not.toBe(first);
     await says(`${first} is down.`);
     await node(new RegExp(`follower.* voted.* ${second}$`)).waitFor();
-    await page.getByRole('img', { name: new RegExp(`Log of ${second}:.*(; term \\d+ from entry \\d+){3}`) }).waitFor();
+    await page
+      .getByRole('img', { name: new RegExp(`Log of ${second}:.*(; term \\d+ from entry [\\d,]+){2}`) })
+      .waitFor();
     for (const glyph of ['♥', '✓']) await page.locator('.flow', { hasText: glyph }).first().waitFor();
 
     await press(first, 'Restart');
     await says('All 3 nodes are healthy.');
 
     // Isolate the leader under load, so that it accepts writes that it cannot commit.
+    const [idle = 0] = await log(second);
     await page.getByLabel('Write load').selectOption('20 per second');
     // A long election timeout keeps it the leader until it has accepted such writes, even if a process stalls.
     await setElectionTimeout('5000-6000');
-    await expect.poll(async () => (await log(second))[1]).toBeGreaterThan(15);
+    await expect.poll(async () => (await log(second))[1]).toBeGreaterThan(idle + 15);
     const cut = await leader();
     await press(cut, 'Isolate');
     await says(`Node ${cut} is isolated from its peers.`);
@@ -84,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
     expect(await log(cut)).toEqual([last, committed]);
     await page.getByLabel('Write load').selectOption('none');
     await press(cut, 'Reconnect');
-    await says(new RegExp(`${cut} discarded entr.* ${last.toLocaleString('en')}: .* never committed`));
+    await says(new RegExp(`${cut} discarded entr.* ${formatIndex(last)}: .* never committed`));
     await expect.poll(async () => String(await log(cut)) === String(await log(next))).toBe(true);
     await press(cut, 'Pause');
     await says(`Node ${cut} is paused.`);

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { start } from '../../../tests/process/support/programs.js';
 import { cronRecord } from '../../../tests/support/cron-records.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
+import { formatIndex } from '../src/live/units.js';
 import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
 
 it.skipIf(chromiumPath === undefined)(
@@ -48,7 +49,9 @@ it.skipIf(chromiumPath === undefined)(
       await health.getByText('The last run of job report failed.').waitFor();
       expect(await health.innerText()).toContain('Job cleanup is overdue.');
       expect(await health.innerText()).not.toContain('healthy');
-      expect(await row(name).innerText()).toMatch(new RegExp(`web-1:4242\\s+lease ${lock.token}\\s+\\d+\\ss\\s+2$`));
+      expect(await row(name).innerText()).toMatch(
+        new RegExp(`web-1:4242\\s+lease ${formatIndex(lock.token)}\\s+\\d+\\ss\\s+2$`),
+      );
       await row('report')
         .getByRole('img', { name: /^failed, .* ago · web-2:77/ })
         .first()
