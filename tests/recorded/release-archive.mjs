@@ -15,7 +15,7 @@ import { patient, waitFor } from './library.mjs';
 
 /** The application that wrote the recorded archives. Do not edit it. @param {Library['core']} core */
 export function archivedShops({ defineTables, table }) {
-  const tables = { orders: /** @type {typeof table<Order>} */ (table)() };
+  const tables = { orders: /** @type {import('@raft/core').Table<Order>} */ (table()) };
   /** @typedef {import('@raft/core').Database<typeof tables>} Db */
 
   const commands = {

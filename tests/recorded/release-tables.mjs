@@ -9,9 +9,12 @@ import { logsCommands } from './library.mjs';
  */
 export function shops({ defineTables, table }) {
   const tables = {
-    orders: /** @type {typeof table<Order>} */ (table)().index('byUser', (order) => [order.user, -order.price]),
-    refunds: /** @type {typeof table<{ price: number, at: number }>} */ (table)(),
-    bookmarks: /** @type {typeof table<{ after: string | undefined }>} */ (table)(),
+    orders: /** @type {import('@raft/core').Table<Order>} */ (table()).index('byUser', (order) => [
+      order.user,
+      -order.price,
+    ]),
+    refunds: /** @type {import('@raft/core').Table<{ price: number, at: number }>} */ (table()),
+    bookmarks: /** @type {import('@raft/core').Table<{ after: string | undefined }>} */ (table()),
   };
   /** @typedef {import('@raft/core').Database<typeof tables>} Db */
   /** @typedef {import('@raft/core').ReadonlyDatabase<typeof tables>} ReadonlyDb */

@@ -37,10 +37,11 @@ const schema: StandardSchema<Member> = {
   },
 };
 
-export const membersTable = (isStrict: boolean): object =>
-  (isStrict ? table(schema) : table<Member>())
-    [isStrict ? 'unique' : 'index']('byBadge', clubIndexes.byBadge)
-    .index('byTeam', clubIndexes.byTeam);
+export function membersTable(isStrict: boolean): object {
+  const { byBadge, byTeam } = clubIndexes;
+  const members = isStrict ? table(schema).unique('byBadge', byBadge) : table<Member>().index('byBadge', byBadge);
+  return members.index('byTeam', byTeam);
+}
 
 const badgeOf = (amount: number): number => amount % 6;
 

@@ -8,8 +8,8 @@ import { defineTables, table } from '@raft/core';
 /** @typedef {import('@raft/core').ReadonlyDatabase<typeof tables>} ReadonlyDb */
 
 const tables = {
-  wallets: /** @type {typeof table<{ balance: number }>} */ (table)(),
-  orders: /** @type {typeof table<Order>} */ (table)().index('byUser', (order) => [order.user]),
+  wallets: /** @type {import('@raft/core').Table<{ balance: number }>} */ (table()),
+  orders: /** @type {import('@raft/core').Table<Order>} */ (table()).index('byUser', (order) => [order.user]),
 };
 
 /** @type {(db: Db, user: string, amount: number) => number} */

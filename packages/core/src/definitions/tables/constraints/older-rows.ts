@@ -17,11 +17,12 @@ export async function checkOlderRows(
   for (const table of schema.tables.values()) {
     const { name, validator } = table;
     if (validator === undefined) continue;
-    let { low, high } = boundsOf(table);
+    const { high, low } = boundsOf(table);
+    let nextId = low;
     let first: Error | undefined;
     let count = 0;
     for (let pause: Promise<void> | undefined; ; pause = undefined) {
-      for (const slot of rows.range(low, high)) {
+      for (const slot of rows.range(nextId, high)) {
         const row = viewOf(slot);
         // A row that cannot be migrated is reported by the first call or snapshot that reads it.
         const state = attempt(() => row.state);
@@ -29,7 +30,7 @@ export async function checkOlderRows(
         if (error !== undefined) count++;
         first ??= error;
         if ((pause = pace()) === undefined) continue;
-        low = justAfter(row.key);
+        nextId = justAfter(row.key);
         break;
       }
       if (pause === undefined) break;

@@ -36,7 +36,7 @@ function isMissing(path: readonly string[], row: object): boolean {
 
 function textsOf(value: unknown): string[] {
   if (typeof value === 'string') return [value, JSON.stringify(value).slice(1, -1)];
-  if (isInstance(value, Date)) return [String(value), String(value.toJSON())];
+  if (isInstance(value, Date)) return [String(value), JSON.stringify(value).slice(1, -1)];
   return typeof value === 'number' || typeof value === 'bigint' ? [String(value)] : [];
 }
 
