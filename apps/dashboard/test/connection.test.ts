@@ -11,14 +11,18 @@ async function connect(stored: Map<string, string> = new Map()) {
     else response.writeHead(401).end();
   });
   const states: ConnectionState[] = [];
-  const connection = new Connection({
+  const connection: Connection = new Connection({
     url: `http://${address}/events`,
     storage: {
       getItem: (name) => stored.get(name) ?? null,
       setItem: (name, value) => void stored.set(name, value),
       removeItem: (name) => void stored.delete(name),
     },
-    onChange: (state) => states.push(state),
+    onChange(state) {
+      states.push(state);
+      // Otherwise, a wrong diagnosis would be retried until the test times out.
+      if (state.state === 'lost') connection.close();
+    },
     onReport() {},
   });
   onTestFinished(() => connection.close());
