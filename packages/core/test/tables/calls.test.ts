@@ -96,6 +96,13 @@ test.each<[string, unknown, (value: Row) => unknown]>([
   expect(await read((db) => db.b.get('k').value)).toEqual(value);
 });
 
+test('comparing a row visits each nested Set once', async () => {
+  await start({ codec: structuredCodec() });
+  const value = times(60, () => 0).reduce<unknown>((inner) => new Set([inner]), 0);
+  await write((db) => void db.b.set('k', { value, n: 0 }));
+  expect(await write((db) => ++db.b.get('k').n)).toBe(1);
+});
+
 test('a custom codec that loses a value rejects the command', async () => {
   const encode = (value: unknown) => Buffer.from(JSON.stringify(value));
   await start({ codec: { encode, decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) } });
