@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { structuredCodec } from '@raft/core';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { skipStalls } from '../../support/stall-free-clock.js';
@@ -51,6 +52,20 @@ it('prints the history of a row, and its state at a point, without a server', as
   expect(existsSync(`${file}2`)).toBe(false);
   for (const target of ['-', scratch])
     expect(await run(`archive to-backup ${directory} ${target}`)).toEqual(failed(2, 'not a regular file'));
+});
+
+it('names the types of the values that JSON lacks', async () => {
+  const { node, run } = await startShop({ codec: structuredCodec() });
+  const directory = join(temporaryDirectory(), 'archive');
+  await node.propose(['put', 'notes', 'k', { at: new Date(0) }], patient);
+  await run(`archive run ${directory} --once`);
+  await node.propose(['put', 'notes', 'k', { at: 0 }], patient);
+  await run(`archive run ${directory} --once`);
+  const types = linesOf(await run(`archive changes ${directory} notes k`)).map((line) => line['$types']);
+  expect([types.at(-1), Object.values(Object.assign({}, ...types)).filter((type) => type !== 'Date')]).toEqual([
+    { '/changes/0/before/at': 'Date' },
+    [],
+  ]);
 });
 
 it('reports the lag, and exits with 1 if it is too long', async () => {
