@@ -17,8 +17,17 @@ type Located = Pick<FeedEvent, 'index' | 'time'>;
 const distance = (event: Located, point: Point): number =>
   typeof point === 'number' ? event.index - point : event.time - point.getTime();
 
-export const positionsOf = (model: Model, point: Point): Position[] =>
+const positionsOf = (model: Model, point: Point): Position[] =>
   typeof point === 'number' ? model.positionsWith(point) : model.positionsAt(point.getTime());
+
+/** An archive that ends while the time stalls is already complete until that time. `status` limits where it may end. */
+export function restorablePositions(model: Model, point: Point, status?: Status): Position[] {
+  const isAtEnd = (call: Position): boolean =>
+    status?.ranges.some(({ until: { index } }) => {
+      return model.histories[call.history]!.calls.findLast((each) => each.index <= index) === call;
+    }) ?? true;
+  return [...(point instanceof Date ? model.stalledCalls(+point).filter(isAtEnd) : []), ...positionsOf(model, point)];
+}
 
 const isRepeatedTime = (model: Model, point: Point): boolean =>
   point instanceof Date && model.repeatedTimes.some(({ from, to }) => from <= +point && +point <= to);
@@ -145,7 +154,10 @@ async function checkInterval(
   if (isGone && isMissing && distance(feed[0]!, point) > 0) return world.count('missing point');
   if (error !== undefined && !(isGone && isAfterEnd))
     throw new Error(`cannot read the feed with ${describe(options)}`, { cause: error });
-  if (isAfterEnd && model.histories.length === 1) assert(isGone, `the feed has ended before ${describe(options)}`);
+  // A range ends before the millisecond of its last call, which may get more calls.
+  const hasSince = name === 'since' && distance(model.calls.at(-1)!, point) >= 0;
+  if (isAfterEnd && !hasSince && model.histories.length === 1)
+    assert(isGone, `the feed has ended before ${describe(options)}`);
   assert(!isAmbiguous(model, status, feed, point), `the feed has accepted ${describe(options)}`);
 
   const received = events.filter(({ partial }) => partial === undefined);
@@ -210,7 +222,7 @@ async function checkRestore(
     throw new Error(`${what} has failed, with the ranges ${JSON.stringify(status.ranges)}`, { cause: error });
   }
   assert(!isAmbiguous(model, status, feed, at), `${what} is ambiguous, but has succeeded`);
-  const state = matchState(model, rows, positionsOf(model, at), selection, what);
+  const state = matchState(model, rows, restorablePositions(model, at, status), selection, what);
   world.count(typeof at === 'number' ? 'restore by index' : 'restore by time');
   if (index === undefined) return;
   matchState(model, rows, model.positionsWith(index), selection, `${what}, which reports index ${index}`);

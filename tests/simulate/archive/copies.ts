@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { drawPoint, matchState, mayBeAmbiguous, positionsOf, rangesWith } from './audit.js';
+import { drawPoint, matchState, mayBeAmbiguous, rangesWith, restorablePositions } from './audit.js';
 import { corrupt, excuses } from './corruption.js';
 import { describe, FeedCheck } from './feed-check.js';
 import { codeOf, type Point, Reader, type Status } from './reader.js';
@@ -30,7 +30,7 @@ async function findLostPoint(
 ): Promise<string | undefined> {
   for (const at of points) {
     const rows = await reader.rows(at, {}).catch((error: unknown) => ({ error }));
-    if (!('error' in rows)) matchState(model, rows, positionsOf(model, at), {}, `the copy at ${describe(at)}`);
+    if (!('error' in rows)) matchState(model, rows, restorablePositions(model, at), {}, `the copy at ${describe(at)}`);
     else if (codeOf(rows.error) === 'RAFT_INVALID_ARGUMENT' && mayBeAmbiguous(model, at)) continue;
     else if (codeOf(rows.error) !== 'RAFT_HISTORY_GONE' || rangesWith(status, at) > 0)
       return `${describe(at)} is lost, with the ranges ${JSON.stringify(status.ranges)}: ${String(rows.error)}`;
