@@ -49,7 +49,11 @@ class Copier {
   #copyElements(value: readonly unknown[], depth: number): unknown[] {
     const copy = value.slice();
     this.#copies?.set(value, copy);
-    for (let at = 0; at < copy.length; at++) if (typeof copy[at] === 'object') copy[at] = this.copy(copy[at], depth);
+    // This reads the original, because V8 can end up deoptimizing on every call if it reads the result of `slice`.
+    for (let at = 0; at < value.length; at++) {
+      const element = value[at];
+      if (typeof element === 'object') copy[at] = this.copy(element, depth);
+    }
     return copy;
   }
 
