@@ -128,6 +128,38 @@ describe('the tables of a restored point', () => {
     expect(await restore(world, 'b', 'c')).toEqual({ a: 1, b: 2, c: 2 });
   });
 
+  test.each([true, false])(
+    'include an empty one, and omit one that was rolled back (archiver up: %s)',
+    async (isUp) => {
+      const world = await archivedWorld({ stateMachine: release('a', 'b') });
+      for (const names of [['a', 'b', 'x'], ['a', 'b'], ['b']]) {
+        await world.restart({ stateMachine: release(...names) });
+        await world.call('put', names.at(-1)!, 2);
+        if (isUp) await world.sync();
+      }
+      await deploy(world, ['b', 'c'], 'b');
+      expect(world.files('backup')).toHaveLength(1);
+      expect(await world.prices({ tables: ['c'] })).toEqual({});
+      for (const names of [
+        ['b', 'c'],
+        ['b', 'c', 'd'],
+      ])
+        expect(await restore(world, ...names)).toEqual({ a: 1, b: 2, x: 2 });
+    },
+  );
+
+  test('include one that was written before the archiver saw its release', async () => {
+    const world = await archivedWorld({ stateMachine: release('a', 'b') });
+    await world.restart({ stateMachine: release('b') });
+    await world.call('put', 'b', 2);
+    await world.restart({ stateMachine: release('b', 'c') });
+    const at = await world.call('put', 'c', 2);
+    await deploy(world, ['b', 'c', 'd'], 'b');
+    const file = join(world.root, 'earlier');
+    await writeBackup(world.directory, file, { at });
+    await expect(pricesOf(file, { tables: ['d'] })).rejects.toThrow('the tables are: a, b, c');
+  });
+
   test('omit one that was removed before the backup', async () => {
     const world = await archivedWorld({ stateMachine: release('a', 'b') });
     await deploy(world, ['b'], 'b');

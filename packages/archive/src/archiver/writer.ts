@@ -53,6 +53,7 @@ export class ArchiveWriter {
   readonly #settings: WriterSettings;
   #archiveId: string = randomUUID();
   #corrupt: Header['corrupt'];
+  #tables: Header['tables'];
   #isShared = false;
   #number = 0;
   #segment: SegmentWriter | undefined;
@@ -94,6 +95,7 @@ export class ArchiveWriter {
     this.#isShared ||= await isGroupReadable(pathOf(directory, number, 'log'));
     this.#archiveId = archiveId;
     this.lastBackup = backup;
+    this.#tables = newest.segment.tables;
     this.end = { clusterUuid, history, start: { index, time, mark } };
     this.#previous = { index, time, bytes };
     this.logBytes = await this.#bytesFrom(logs.filter((each) => each >= (backup?.number ?? Infinity)));
@@ -138,6 +140,7 @@ export class ArchiveWriter {
     const start = { index: page.through, time: this.end?.start.time ?? 0, mark: page.mark.toBase64() };
     this.end = { clusterUuid: page.clusterUuid, history, start };
     this.needsBackupFrom = page.through;
+    if (isNewHistory) this.#tables = undefined;
     await this.#startSegment({});
   }
 
@@ -167,6 +170,15 @@ export class ArchiveWriter {
     this.logBytes += page.entries.length;
     if (switched !== undefined) this.needsBackupFrom = switched.lastIndex;
     if (await this.#checkFiles()) await this.#createSegment({});
+    if (this.#noteTables(page)) await this.#startSegment({});
+  }
+
+  /** The log does not show a deploy that adds or removes a table, and a restore needs the list to recognize a rename. */
+  #noteTables({ tables, through }: RowLogPage): boolean {
+    const known = this.#tables?.names ?? (this.lastBackup && Object.keys(this.lastBackup.tables));
+    if (known === undefined || tables.length === 0 || isDeepStrictEqual(new Set(known), new Set(tables))) return false;
+    this.#tables = { index: through, names: tables };
+    return true;
   }
 
   /** Resolves with the number for the backup's file. */
@@ -243,6 +255,7 @@ export class ArchiveWriter {
       backup: this.lastBackup,
       keepMs: this.keepMs === Infinity ? null : this.keepMs,
       corrupt: this.#corrupt,
+      tables: this.#tables,
       ...fields,
       number: ++this.#number,
     };

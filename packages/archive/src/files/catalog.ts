@@ -26,6 +26,8 @@ export interface Catalog {
   /** Each has entries after `from` and up to `through`, perhaps with gaps. */
   readonly histories: readonly { readonly number: number; readonly from: LogIndex; readonly through: LogIndex }[];
   readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
+  /** Oldest first. */
+  readonly tableLists: readonly (NonNullable<Header['tables']> & { readonly history: number })[];
   readonly newest: { readonly segment: Segment; readonly end: SegmentEnd } | undefined;
 }
 
@@ -128,6 +130,7 @@ export async function readCatalog(directory: string, verifies?: (number: number)
     ranges: rangesOf(backups, stretches),
     histories: historiesOf(stretches),
     stepsBack,
+    tableLists: segments.flatMap(({ history, tables }) => (tables ? { ...tables, history } : [])),
     newest,
   };
 }

@@ -40,6 +40,8 @@ export interface Header {
   readonly pendingBackup?: number | undefined;
   /** The newest complete backup. Every later header repeats it, so that one corrupt file cannot hide it. */
   readonly backup?: Backup | undefined;
+  /** The tables that the cluster's release defined at `index`, once a deploy has changed them. Later headers of the history repeat it. */
+  readonly tables?: { readonly index: LogIndex; readonly names: readonly string[] } | undefined;
   /** The archive's retention in milliseconds, or null if that is unlimited. Only the newest header counts. */
   readonly keepMs?: number | null | undefined;
   /** The numbers of the files in which the archiver has found corruption. Only the newest header counts. */

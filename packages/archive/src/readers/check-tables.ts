@@ -5,8 +5,11 @@ import { decode, type Selection } from './selection.js';
 import { readSteps } from './steps.js';
 
 /** Throws for a table that the archive has never had. A deploy can add a table, so the log may have one that no backup lists. */
-export async function checkTables({ backups, directory }: Catalog, selection: Selection): Promise<void> {
-  const known = new Set(backups.flatMap(({ tables }) => Object.keys(tables)));
+export async function checkTables({ backups, directory, tableLists }: Catalog, selection: Selection): Promise<void> {
+  const known = new Set([
+    ...backups.flatMap(({ tables }) => Object.keys(tables)),
+    ...tableLists.flatMap(({ names }) => names),
+  ]);
   if (selection.knowsTables(known)) return;
   const newest = backups.at(-1)!;
   const encoding = selection.encodingOf(newest.version, newest.encoding);

@@ -28,8 +28,8 @@ const MAX_DECODED_BYTES = 16 * 2 ** 20;
 /** A copy of the selected rows, to which row entries are applied. It stays encoded, so a consumer can change what it gets. */
 export class Rows {
   readonly time: LogTime = new LogTime();
-  /** The selected tables that the applied entries have written to. */
-  readonly writtenTables: Set<string> = new Set();
+  /** The selected tables that the applied entries have written to, each with the index of its last write. */
+  readonly writtenTables: Map<string, LogIndex> = new Map();
   readonly #selection: Selection;
   readonly #bytes = new ByteMap();
   readonly #digests = new Digests();
@@ -122,7 +122,7 @@ export class Rows {
     }
     const changes: AnyChange[] = [];
     for (const { id, oldBytes, before, after, use } of updates) {
-      this.writtenTables.add(tableOf(id));
+      this.writtenTables.set(tableOf(id), index);
       if (use === 'keep') this.#keepDecoded(id, after!, oldBytes!.length, data.length / entry.writes.length);
       else {
         const bytes = after && encoding.format.encode(after, 'row');

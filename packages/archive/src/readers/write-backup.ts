@@ -12,7 +12,7 @@ import {
 } from '@raft/core/internal';
 import { writeSnapshot } from '@raft/service/internal';
 import { saveBackup } from '@raft/storage-common';
-import { openArchive } from '../files/catalog.js';
+import { type Catalog, openArchive } from '../files/catalog.js';
 import { refuseNewerBackup } from '../files/newer-backup.js';
 import { throwIfAborted } from './load.js';
 import { toPoint } from './points.js';
@@ -56,14 +56,15 @@ export async function writeBackup(
   checkOptional('logger', options.logger, 'function');
   const at = toPoint('at', options.at);
   const selection = new Selection({ stateMachine: options.stateMachine });
-  const replayed = await replay(await openArchive(directory), selection, { ...options, at }, true);
+  const catalog = await openArchive(directory);
+  const replayed = await replay(catalog, selection, { ...options, at }, true);
   const { backup, index, store, time } = replayed;
   if (store.length > 0 && index > backup.index && options.acceptOlderKeys !== true)
     throw new InvalidArgumentError(
       `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore the point index:${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
     );
   await refuseNewerBackup(file, replayed.rows.contents.info.clusterUuid, store.length > 0 ? backup.index : index);
-  const source = { backup: () => encodeBackup(replayed, options.signal) };
+  const source = { backup: () => encodeBackup(replayed, tablesAt(catalog, replayed), options.signal) };
   const { keptFile } = await saveBackup(source, file, { logger: options.logger });
   return {
     index,
@@ -73,15 +74,26 @@ export async function writeBackup(
   };
 }
 
+/**
+ * The tables that the cluster defined at the point: the last list before it, and the tables written since. A restore would take an
+ * unlisted table for a rename. One that merely has rows does not count, because a rollback leaves those behind.
+ */
+function tablesAt({ tableLists }: Catalog, { backup, index, rows }: Replayed): string[] | undefined {
+  const list = tableLists.findLast(
+    (each) => each.history === backup.history && each.index > backup.index && each.index <= index,
+  );
+  const names = list?.names ?? rows.contents.info.tables;
+  const written = [...rows.writtenTables].filter(([, at]) => at > (list ?? backup).index).map(([table]) => table);
+  return names && [...new Set([...names, ...written])];
+}
+
 async function* encodeBackup(
   { index, rows, store, time }: Replayed,
+  tables: readonly string[] | undefined,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void> {
   const { commandVersion, encoding, info, version } = rows.contents;
   const { index: _index, bytes: _bytes, ...known } = info;
-  // Deploys may have added tables since the backup, and a restore would take an unlisted one for a rename. A table that merely has
-  // rows does not count, because a rollback leaves those behind.
-  const tables = known.tables && [...new Set([...known.tables, ...rows.writtenTables])];
   const origin = encodeOrigin({ ...(known as BackupOrigin), tables, time: new Date(time).toISOString() });
   const ids = await rows.ids();
   function* records(): Generator<[string, Uint8Array | undefined], void> {

@@ -66,7 +66,7 @@ export class RowLogStream {
   }
 
   async #nextPage(log: AppliedLog, confirmation: Confirmation | undefined): Promise<Page> {
-    const { appliedIndex, logsRows } = log;
+    const { appliedIndex, logsRows, tables } = log;
     const after = this.#index;
     let entries: Uint8Array | null = null;
     if (this.#status === undefined) this.#status = await this.#open(log, appliedIndex);
@@ -88,6 +88,7 @@ export class RowLogStream {
       isConfirmed,
       checkedAt: hasTime ? Math.max(0, Math.floor(confirmation.time ?? 0)) : 0,
       logsRows,
+      tables: this.#index >= appliedIndex ? [...tables] : [],
     };
   }
 
