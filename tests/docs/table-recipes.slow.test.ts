@@ -44,7 +44,7 @@ test('the recipes import, correct, export and subscribe to rows on three servers
     [`${first}{"key":"x","row":{"email":"x@example.com","cents":12345678901234567.89}}`, 2, 'line 2 has 1234'],
     [first + lineOf('x', undefined, 'orders'), 1, 'it is a row of orders'],
     [first + lineOf('eve', 'new@example.com'), 1, 'RAFT_DUPLICATE_KEY'],
-    [`${first}{"key":"x","row":{"email":"x@example.com","cents":"5"}}`, 1, 'with the key on line 2'],
+    [`${first}{"key":"x","row":{"email":"x@example.com","cents":"5"}}`, 1, 'because of line 2'],
     [`${first}{"key":7,"row":{"email":"x@example.com"}}`, 1, 'string'],
   ] as const) {
     writeFileSync(join(cwd, 'users.jsonl'), content);

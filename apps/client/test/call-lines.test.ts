@@ -129,7 +129,7 @@ describe('a failed call', () => {
         exitCode: 1,
         cause,
         message:
-          'stopped at lines 5-7, with the key on line 7 (applied 2 lines; continue with --skip 3): insert rejected the call: the key exists (RAFT_DUPLICATE_KEY)',
+          'stopped at lines 5-7, because of line 7 (applied 2 lines; continue with --skip 3): insert rejected the call: the key exists (RAFT_DUPLICATE_KEY)',
       },
     ],
     ['a timeout', new TimeoutError('no leader'), { exitCode: 1, code: 'RAFT_TIMEOUT' }],

@@ -28,7 +28,7 @@ export async function importStore(
   { interrupted, progress, note }: ImportContext,
 ): Promise<Result> {
   const signal = interrupted?.();
-  const input = await openInput('import', file, signal);
+  const input = await openInput('import needs input: name a file', file, signal);
   const reader = new EntryReader(fromLine, options.encoding);
   const outcomes = new Outcomes();
   const timeoutMs = options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs;

@@ -21,11 +21,11 @@ export async function callWithLines(
   { interrupted, progress, stdout, warn }: Pick<CommandContext, 'interrupted' | 'progress' | 'stdout' | 'warn'>,
 ): Promise<Result> {
   const signal = interrupted?.();
-  const input = await openInput('call --lines', file, signal);
+  const input = await openInput('call --lines needs input: pass --file FILE', file, signal);
   const reader = new LineReader(skip, maxLines);
   const timeoutMs = options.isTimeoutGiven ? options.timeoutMs : writeTimeoutMs;
   const callOptions = { timeoutMs, signal: stopSoonAfter(signal) };
-  const state: Progress = { skip, lines: 0, pending: undefined };
+  const state: Progress = { skip, skipped: skip, lines: 0, pending: undefined };
   let calls = 0;
   let warnOnce = (text: string): void => {
     warn(text);
@@ -49,7 +49,10 @@ export async function callWithLines(
   } finally {
     clearInterval(ticker);
   }
-  if (reader.isEmpty) throw new UsageError('the input is empty: the export that wrote it may have failed');
+  if (reader.isEmpty) {
+    const advice = file === '-' ? '; to read a file instead of stdin, pass --file FILE' : '';
+    throw new UsageError(`the input is empty: the export that wrote it may have failed${advice}`);
+  }
   if (skip >= reader.line)
     throw new UsageError(`--skip ${skip} is beyond the input, which has ${plural(reader.line - 1, 'line')}`);
   const { lines } = state;
@@ -59,6 +62,8 @@ export async function callWithLines(
 interface Progress {
   /** The `--skip` with which to continue. */
   skip: number;
+  /** The `--skip` of this run. */
+  readonly skipped: number;
   /** The number of lines that this run has applied. */
   lines: number;
   /** The batch whose call has not succeeded. */
@@ -68,14 +73,19 @@ interface Progress {
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Adds to an error where the import stopped, and how to continue. */
-function explain(failure: unknown, { skip, lines, pending }: Progress, line: number, isInterrupted: boolean): unknown {
+function explain(
+  failure: unknown,
+  { skip, skipped, lines, pending }: Progress,
+  line: number,
+  isInterrupted: boolean,
+): unknown {
   let error = failure instanceof InputError ? new UsageError(`line ${line} ${failure.message}`) : failure;
   const isUnknown = pending !== undefined && exitCodeOf(error) === exitCodes.unknown;
   const wasCutShort = pending === undefined || (error instanceof RaftError && error.code === 'RAFT_ABORTED');
   if (isInterrupted && wasCutShort && !isUnknown) error = new NotDoneError('interrupted', exitCodes.failed);
   if (exitCodeOf(error) === undefined) return error;
 
-  const applied = `applied ${plural(lines, 'line')}`;
+  const applied = `applied ${plural(lines, 'line')}${skipped > 0 ? ` after skipping ${skipped}` : ''}`;
   // A rejected command may have changed something, unless it logs rows.
   const advice =
     skip === 0 ? `nothing was applied${pending ? ' before' : ''}` : `${applied}; continue with --skip ${skip}`;
@@ -97,5 +107,5 @@ function linesOfKey(error: unknown, { values, lines }: Batch): string {
   const keyOf = (value: unknown): unknown => (value as { key?: unknown } | null | undefined)?.key;
   const key = keyOf((error as Error).cause);
   const found = key === undefined || lines.length === 1 ? [] : lines.filter((_, at) => keyOf(values[at]) === key);
-  return found.length === 0 ? '' : `, with the key on line ${found.slice(0, 2).join(' and line ')}`;
+  return found.length === 0 ? '' : `, because of line ${found.slice(0, 2).join(' or ')}`;
 }

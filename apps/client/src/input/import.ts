@@ -24,10 +24,11 @@ interface Input {
   share(): string;
 }
 
-export async function openInput(command: string, file: string, signal: AbortSignal | undefined): Promise<Input> {
+/** `usage` tells how to name a file. */
+export async function openInput(usage: string, file: string, signal: AbortSignal | undefined): Promise<Input> {
   const isStdin = file === '-';
   if (isStdin && process.stdin.isTTY) {
-    throw new UsageError(`${command} needs input: name a file, or pipe it to stdin`);
+    throw new UsageError(`${usage}, or pipe it to stdin`);
   }
   // If this fails, so does the read, which reports the error.
   const stats = isStdin ? undefined : await stat(file).catch(() => undefined);
