@@ -82,6 +82,7 @@ describe('an invalid line', () => {
     ['{"key":', 'is not valid JSON'],
     ['{},', 'expected nothing after the value'],
     ['['.repeat(300), 'is nested more than'],
+    [`[${typed('1', '{"/v":"Date"}')}]`, 'not a valid Date'],
     [typed('1', '[]'), 'has "$types" that is not an object'],
     [typed('1', '{"/w":"Date"}'), 'does not exist'],
     [typed('{}', '{"/v/__proto__/x":"undefined"}'), 'does not exist'],

@@ -29,10 +29,14 @@ const withSize = (collection: { size: number }, items: unknown[]): unknown =>
   collection.size === items.length ? collection : undefined;
 
 /**
- * If `value` is an object with `$types`, removes that field, and converts the values that it lists, in place. Throws
- * {@link InputError}.
+ * If `value` is an object with `$types`, removes that field, and converts the values that it lists, in place. An array
+ * may have such objects as its elements. Throws {@link InputError}.
  */
 export function restoreTypes(value: unknown): unknown {
+  return Array.isArray(value) ? value.map(restoreFields) : restoreFields(value);
+}
+
+function restoreFields(value: unknown): unknown {
   if (!isObject(value) || !Object.hasOwn(value, '$types')) return value;
   const types = value['$types'];
   delete value['$types'];

@@ -103,6 +103,28 @@ test('comparing a row visits each nested Set once', async () => {
   expect(await write((db) => ++db.b.get('k').n)).toBe(1);
 });
 
+test.each(['rows', 'commands'])(
+  'an index and an alarm can encode a row with a large field, with %s',
+  async (replicate) => {
+    const size = (row: Row) => structuredCodec().encode(row).length;
+    const a = table<Row>().index('n', (row: Row) => [size(row)]);
+    await start({ replicate, tables: { a }, alarms: { a: { at: (row: Row) => 9e12 + size(row), run() {} } } });
+    await write((db) => void db.a.set('y', { ids: times(100, (n) => n) }));
+    await t.clock.advance(1000);
+    expect([keysOf((await read((db) => db.a.list({ index: 'n', limit: 9 }))) as Row), t.errors()]).toEqual([
+      ['x', 'y'],
+      [],
+    ]);
+  },
+);
+
+test('the index function of logged commands sees no lazy field', async () => {
+  const a = table<Row>().index('n', (row: Row) => [Reflect.ownKeys(row).length]);
+  await start({ replicate: 'commands', tables: { a } });
+  await write((db) => void db.a.set('y', { ids: times(100, (n) => n) }));
+  expect(await read((db) => db.a.count({ index: 'n', match: [1] }))).toBe(2);
+});
+
 test('a custom codec that loses a value rejects the command', async () => {
   const encode = (value: unknown) => Buffer.from(JSON.stringify(value));
   await start({ codec: { encode, decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) } });

@@ -90,6 +90,13 @@ test('a loop that has to recheck whole rows ends at the limit', async () => {
   await expect(t.propose('1', loop)).rejects.toThrow('a command cannot call count this often');
 });
 
+test('a row counts as one recheck, however many objects the index reads', async () => {
+  const t = await startRows(release(table<Row>().index('n', (row: Row) => [row.p.n, row.q.n, row.r.n])), ['1']);
+  const put = (db: Db, n: number) => db.a.set(`${n}`, { p: { n }, q: { n }, r: { n } });
+  await t.propose('1', (db) => void times(1200, (n) => (put(db, n), db.a.list({ index: 'n', limit: 1 }))));
+  expect(await t.read('1', (db) => db.a.count())).toBe(1200);
+});
+
 test('all returns a range that is longer than any page, and never a part of one', async () => {
   const t = await startRows(release(table()), ['1']);
   const fill = (from: number, length: number) =>

@@ -85,6 +85,8 @@ describe.each(Object.entries(libraries))('%s', (_, schemas) => {
       [['password'], (db) => (db.a.get('x').password = 'hunter2')],
       [['locale'], (db) => (db.a.get('x').locale = 'fr')],
       [['lines', '1', 'size'], (db) => db.a.get('x').lines[1].size.eu++],
+      [['size'], (db) => (db.a.get('x').size = { eu: 40 })],
+      [['lines', '0', 'locale'], (db) => (db.a.get('x').lines[0].locale = 'de')],
       [['locale'], set('y', { cents: 1, lines: [], locale: 'de' })],
     ];
     for (const [path, mistake] of mistakes) expect(await violationOf(t.propose('1', mistake))).toMatchObject({ path });
@@ -122,6 +124,44 @@ test('a message keeps its own words and limits', async () => {
   const t = await startRows(release(z.object({ n: z.number().positive(), word: z.string() })), ['1']);
   const { message } = await violationOf(t.propose('1', set('x', { n: 0, word: 'expect' })));
   expect(message).toBe('invalid row a["x"]: n: Too small: expected number to be >0');
+});
+
+test('a message keeps the options of an enum, even if another field holds one', async () => {
+  const t = await startRows(release(z.object({ state: z.enum(['open', 'paid']), was: z.string() })), ['1']);
+  expect((await violationOf(t.propose('1', set('x', { state: 'lost', was: 'paid' })))).message).toContain(
+    '"open"|"paid"',
+  );
+});
+
+test('an invalid row is reported as such if a lookup finds it first', async () => {
+  const a = table(z.object({ email: z.string() })).unique('byEmail', (user) => [user.email.toLowerCase()]);
+  const t = await startRows(rows({ tables: { a } }), ['1']);
+  const cause = await violationOf(t.propose('1', (db) => (db.a.insert('x', { email: 5 }), db.a.find('byEmail', 'y'))));
+  expect(cause).toMatchObject({ code: 'RAFT_INVALID_ROW', key: 'x', path: ['email'] });
+  expect(t.logged('state_machine_bug')).toEqual([]);
+});
+
+test('an issue whose path has an object is reported for an older row', async () => {
+  const own = { codec: structuredCodec() };
+  const t = await startRows(rows(own), ['1']);
+  await t.propose('1', set('x', { by: new Map([[Object.create(null), 1]]) }));
+  await t.restart('1', release(v.object({ by: v.map(v.string(), v.number()) }), own));
+  expect(t.logged('rows_invalid')).toMatchObject([{ message: expect.stringContaining('a["x"]: by.…: ') }]);
+});
+
+test('keeping the unknown properties of many elements takes linear work', async () => {
+  let encodings = 0;
+  const encode = (value: unknown) => (encodings++, Buffer.from(JSON.stringify(value)));
+  const own = { codec: { encode, decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) } };
+  const t = await startRows(rows(own), ['1']);
+  await t.propose(
+    '1',
+    set('x', { cents: 1, lines: Array.from({ length: 300 }, (_, eu) => ({ sku: 'a', size: { eu } })) }),
+  );
+  await t.restart('1', release(libraries.zod.order, own));
+  encodings = 0;
+  expect(await t.propose('1', (db) => db.a.get('x').lines.reverse().length)).toBe(300);
+  expect(encodings).toBeLessThan(3 * 300);
 });
 
 test('an asynchronous schema rejects every row, and its failure is handled', async () => {

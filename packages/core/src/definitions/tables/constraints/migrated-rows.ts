@@ -4,6 +4,7 @@ import type { MigratedRow, MigrationCheck, Model } from '../../model.js';
 import { valueIn } from '../positions.js';
 import { hasConstraints } from '../schema.js';
 import type { Schema } from '../schema.js';
+import { KnownProperties } from './known-properties.js';
 import { duplicateValue } from './unique.js';
 import { validateRow } from './validation.js';
 
@@ -16,6 +17,8 @@ export class MigratedRows implements MigrationCheck {
   readonly #taken = new SortedPages<string>();
   /** What each stored item has added to `taken`. */
   readonly #values = new SortedMap<string[]>();
+  /** A `split` has many rows with one origin. */
+  #last: { readonly origin: unknown; readonly known: KnownProperties } | undefined;
 
   constructor(steps: readonly Model[]) {
     this.#schema = steps.at(-1)!.schema!;
@@ -36,7 +39,9 @@ export class MigratedRows implements MigrationCheck {
 
   check(source: string, { id, origin, positions, row, table }: MigratedRow): void {
     if (row === undefined || !this.#tables.has(table.name)) return;
-    const error = table.validator && validateRow(this.#schema.rows, table.validator, id, row, origin);
+    const { rows } = this.#schema;
+    if (this.#last?.origin !== origin) this.#last = { origin, known: KnownProperties.anywhereIn(rows, origin) };
+    const error = table.validator && validateRow(rows, table.validator, id, row, this.#last!.known);
     if (error !== undefined) throw error;
     for (const [at, index] of table.indexes.entries()) {
       const position = positions[at];

@@ -5,6 +5,7 @@ import type { IndexedRows } from '../indexed-rows.js';
 import { viewOf } from '../packed-rows/packed-rows.js';
 import { justAfter } from '../positions.js';
 import { boundsOf } from '../range.js';
+import { KnownProperties } from './known-properties.js';
 import { validateRow } from './validation.js';
 
 /** Reports the stored rows that their table's schema rejects. It runs in slices, while commands continue. */
@@ -26,7 +27,8 @@ export async function checkOlderRows(
         const row = viewOf(slot);
         // A row that cannot be migrated is reported by the first call or snapshot that reads it.
         const state = attempt(() => row.state);
-        const error = state && validateRow(schema.rows, validator, row.key, state, state);
+        const error =
+          state && validateRow(schema.rows, validator, row.key, state, KnownProperties.of(schema.rows, state));
         if (error !== undefined) count++;
         first ??= error;
         if ((pause = pace()) === undefined) continue;

@@ -6,7 +6,7 @@ import { isRecord } from '../../definition.js';
 // A rejection reaches the Raft log, the archive and the server's log. The row that caused it may hold a password or a card number,
 // and validators quote values in their messages.
 
-const HIDDEN = '…';
+export const HIDDEN: string = '…';
 /** A longer message is mostly data, and searching it for each value of a large row would be slow. */
 const MAX_MESSAGE_LENGTH = 1000;
 /** Shorter values say little, and would often match the message's own words and limits, as in "must be >0". */
@@ -17,7 +17,7 @@ const WORD = /[a-z\d]/i;
 export function redact(issue: SchemaIssue, path: readonly string[], row: object): string | undefined {
   let { message } = issue;
   // valibot, zod 3 and arktype report what they quote. It may differ from the row's value, as after `trim`.
-  const { actual, received } = issue as { actual?: unknown; received?: unknown };
+  const { actual, expected, received, values } = issue as unknown as Record<string, unknown>;
   if (!isMissing(path, row))
     for (const text of [received, actual]) if (typeof text === 'string' && text !== '') message = hide(message, text);
   if (message.length > MAX_MESSAGE_LENGTH) return undefined;
@@ -26,6 +26,8 @@ export function redact(issue: SchemaIssue, path: readonly string[], row: object)
   for (const object of withContents([row]))
     for (const text of childrenOf(object).flatMap(textsOf))
       if (text.length >= MIN_VALUE_LENGTH && message.includes(text)) quoted.add(text);
+  // These are the schema's own words, even if a field happens to hold one.
+  for (const word of [expected, values].flat()) quoted.delete(word as string);
   return [...quoted].toSorted((a, b) => b.length - a.length).reduce(hide, message);
 }
 

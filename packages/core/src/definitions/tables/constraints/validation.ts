@@ -1,5 +1,5 @@
 import type { RaftError } from '../../../errors.js';
-import { childrenOf, isObject, withContents } from '../../../serializer/objects.js';
+import { childrenOf, isObject } from '../../../serializer/objects.js';
 import type { SchemaIssue } from '../../../standard-schema.js';
 import { isThenable, onRejection } from '../../../util/callbacks.js';
 import { isBytes, isCollection, isError, isInstance } from '../../../util/realms.js';
@@ -7,7 +7,8 @@ import { nameOf } from '../../keyed/row-ids.js';
 import { equals } from '../compare.js';
 import type { RowFormat } from '../rows.js';
 import type { Validator } from '../schema.js';
-import { redact } from './redact.js';
+import { ELEMENT, KnownProperties } from './known-properties.js';
+import { HIDDEN, redact } from './redact.js';
 import { violation } from './violation.js';
 
 /** Unlike the message of a `SchemaIssue`, this one quotes no value. */
@@ -30,34 +31,37 @@ export function checkRow(
   row: object,
   stored: object | undefined,
 ): void {
-  const error = validateRow(rows, validator, id, row, stored);
+  const error = validateRow(rows, validator, id, row, KnownProperties.of(rows, stored));
   if (error === undefined) return;
   // With a custom codec, a row with a class instance counts as changed even if the command has only read it.
   if (stored === undefined || !equals(rows.encode(stored), rows.encode(row), leniently)) throw error;
 }
 
 /**
- * Returns an error unless the schema accepts the row as it is. The schema's output is compared, but never stored. It may lack a
- * property that `origin` has too, because another release may know that property.
+ * Returns an error unless the schema accepts the row as it is. The schema's output is compared, but never stored.
  */
 export function validateRow(
   rows: RowFormat,
   validator: Validator,
   id: string,
   row: object,
-  origin: unknown,
+  known: KnownProperties,
 ): RaftError | undefined {
-  const problem = findProblem(validator, row, rows.copy(row), origin);
+  const problem = findProblem(validator, row, rows.copy(row), known);
   if (problem === undefined) return undefined;
   const { message, path } = problem;
   const field = path.length > 0 ? `${path.join('.')}: ` : '';
   return violation('RAFT_INVALID_ROW', id, `invalid row ${nameOf(id)}: ${field}${message}`, { path: [...path] });
 }
 
-function findProblem(validator: Validator, row: object, copy: object, origin: unknown): Problem | undefined {
-  let result;
+function findProblem(validator: Validator, row: object, copy: object, known: KnownProperties): Problem | undefined {
   try {
-    result = validator.validate(copy);
+    const result = validator.validate(copy);
+    if (!isThenable(result))
+      return result.issues ? problemOf(result.issues[0], row) : findChange(row, result.value, known);
+    onRejection(result, () => 'the caller gets the problem below');
+    // zod returns a promise in both cases.
+    return { message: 'a check of the schema threw an error, or is asynchronous', path: [] };
   } catch (error) {
     // The message may quote any part of a value, as those of `JSON.parse` do.
     return {
@@ -65,45 +69,43 @@ function findProblem(validator: Validator, row: object, copy: object, origin: un
       path: [],
     };
   }
-  if (isThenable(result)) {
-    onRejection(result, () => 'the caller gets the problem below');
-    // zod returns a promise in both cases.
-    return { message: 'a check of the schema threw an error, or is asynchronous', path: [] };
-  }
-  return result.issues ? problemOf(result.issues[0], row) : findChange(row, result.value, origin);
 }
 
 function problemOf(issue: SchemaIssue | undefined, row: object): Problem {
-  const path = Array.from(issue?.path ?? [], (step) => String(isObject(step) ? step.key : step));
+  const keys = Array.from(issue?.path ?? [], (step): unknown => (isObject(step) ? step.key : step));
+  // The key of a Map can be any object.
+  const path = keys.map((key) => (isObject(key) ? HIDDEN : String(key)));
   return { message: (issue && redact(issue, path, row)) ?? 'the schema rejects this value', path };
 }
 
 const classOf = (value: object): unknown => Object.getPrototypeOf(value) ?? Object.prototype;
 
 /** Finds what the schema has added, changed or dropped. */
-function findChange(input: unknown, output: unknown, origin: unknown): Problem | undefined {
+function findChange(input: unknown, output: unknown, known: KnownProperties): Problem | undefined {
   if (Object.is(input, output)) return undefined;
   if (!isObject(input) || !isObject(output)) return CONVERTED;
   const type = classOf(input);
   if (type !== classOf(output)) return CONVERTED;
-  if (Array.isArray(input)) return findChangedElement(input, output as unknown[], origin);
+  if (Array.isArray(input)) return findChangedElement(input, output as unknown[], known.at(ELEMENT));
   if (type !== Object.prototype) {
     if (isInstance(input, Date) || isBytes(input)) return equals(input, output, leniently) ? undefined : CONVERTED;
     if (isCollection(input)) {
-      const problem = findChangedElement(childrenOf(input), childrenOf(output), origin);
+      const problem = findChangedElement(childrenOf(input), childrenOf(output), known.at(ELEMENT));
       return problem && { ...problem, path: [] };
     }
   }
   let kept = 0;
   for (const key of Object.keys(output)) {
     const isKept = Object.hasOwn(input, key);
-    const problem = findChange(isKept ? input[key as never] : undefined, output[key as never], origin);
+    const value: unknown = isKept ? input[key as never] : undefined;
+    const problem = findChange(value, output[key as never], isObject(value) ? known.at(key) : known);
     if (problem !== undefined) return within(key, problem);
     if (isKept) kept++;
   }
   const keys = Object.keys(input);
   if (kept === keys.length) return undefined;
-  const unknown = keys.find((key) => !Object.hasOwn(output, key) && isNew(key, input[key as never], origin));
+  const isNew = (key: string, value: unknown): boolean => value !== undefined && !known.has(key, value);
+  const unknown = keys.find((key) => !Object.hasOwn(output, key) && isNew(key, input[key as never]));
   if (unknown === undefined) return undefined;
   return { message: 'the schema does not have this property; add it there, or leave it out', path: [unknown] };
 }
@@ -111,34 +113,14 @@ function findChange(input: unknown, output: unknown, origin: unknown): Problem |
 function findChangedElement(
   input: readonly unknown[],
   output: readonly unknown[],
-  origin: unknown,
+  known: KnownProperties,
 ): Problem | undefined {
   if (input.length !== output.length) return CONVERTED;
   for (let at = 0; at < input.length; at++) {
-    const problem = findChange(input[at], output[at], origin);
+    const problem = findChange(input[at], output[at], known);
     if (problem !== undefined) return within(String(at), problem);
   }
   return undefined;
 }
 
 const within = (key: string, { message, path }: Problem): Problem => ({ message, path: [key, ...path] });
-
-/** The values of each property name, at any depth. A `split` checks many rows against one origin. */
-const knownProperties = new WeakMap<object, Map<string, Set<unknown>>>();
-
-/** Compares by name and not by path, because the command may have moved an element of an array. */
-function isNew(key: string, value: unknown, origin: unknown): boolean {
-  if (value === undefined) return false;
-  const values = isObject(origin) ? knownProperties.getOrInsertComputed(origin, propertiesOf).get(key) : undefined;
-  if (values === undefined) return true;
-  return isObject(value) ? !values.values().some((each) => equals(each, value, leniently)) : !values.has(value);
-}
-
-function propertiesOf(origin: object): Map<string, Set<unknown>> {
-  const properties = new Map<string, Set<unknown>>();
-  for (const object of withContents([origin])) {
-    if (Array.isArray(object) || isBytes(object)) continue;
-    for (const [key, value] of Object.entries(object)) properties.getOrInsertComputed(key, () => new Set()).add(value);
-  }
-  return properties;
-}

@@ -67,7 +67,8 @@ export class IndexedFields {
         if (!isObject(before) || !this.#rows.isUnchanged(before, now)) drafts.push(this.#drafts[slot]!);
       }
     }
-    return { drafts, cost };
+    // However many fields a row has, it counts at most once.
+    return { drafts, cost: Math.min(cost, views.length + this.#opaque.size) };
   }
 
   #add(draft: Draft): void {

@@ -102,9 +102,9 @@ export class Lookups {
   #isStillThere(table: TableSchema, { index }: Range, { key, position }: Listed): boolean {
     const draft = this.#call.findDraft(table, key);
     if (draft?.view === undefined) return true;
-    const { id, row } = draft;
+    const { row } = draft;
     this.#call.refresh(draft);
-    return draft.row === row || this.#call.source.schema.positionOf(index, id, draft.row) === position;
+    return draft.row === row || this.#overlayOf(table)!.positionOf(index, draft) === position;
   }
 
   #itemsOf(table: TableSchema, found: readonly Listed[]): KeyedRow<unknown>[] {

@@ -1,6 +1,7 @@
 import { keyOf } from '../../keyed/row-ids.js';
 import { SortedMap } from '../../keyed/sorted-map.js';
 import { SortedPages } from '../../keyed/sorted-pages.js';
+import { checkRow } from '../constraints/validation.js';
 import type { Listed } from '../indexed-rows.js';
 import type { Range } from '../range.js';
 import type { IndexSchema, Schema } from '../schema.js';
@@ -97,6 +98,16 @@ export class Overlay {
     return entries.count(low, high) - hidden.count(low, high);
   }
 
+  /** Throws if the index cannot hold the draft's row. The cause is usually an invalid row, which the schema describes better. */
+  positionOf(index: IndexSchema | undefined, { id, row, stored, table }: Draft): string | undefined {
+    try {
+      return this.#schema.positionOf(index, id, row);
+    } catch (error) {
+      if (table.validator !== undefined) checkRow(this.#schema.rows, table.validator, id, row!, stored);
+      throw error;
+    }
+  }
+
   #orderOf({ order }: Range): Order {
     return this.#orders.getOrInsertComputed(order, () => new Order(this.#changed));
   }
@@ -105,7 +116,7 @@ export class Overlay {
     const order = this.#orderOf(range);
     const { entries, positions, uncounted, unplaced } = order;
     for (const draft of unplaced) {
-      const [from, to] = [positions.get(draft), this.#schema.positionOf(range.index, draft.id, draft.row)];
+      const [from, to] = [positions.get(draft), this.positionOf(range.index, draft)];
       if (from !== undefined) entries.delete(from);
       if (to !== undefined) entries.put(to, draft.id);
       if (!positions.has(draft)) uncounted.push(draft);
