@@ -68,7 +68,7 @@ export class Archiver {
       closeStream();
       await this.#verifier.cancel();
       // The next start does this too, so a failure must not hide why the archiver has stopped.
-      await this.#dropBackup().catch((error: unknown) => this.#failures.warn('cannot cancel a backup', error));
+      await this.#dropBackup().catch((error: unknown) => this.#failures.logBehind('cannot cancel a backup', error));
     }
   }
 
@@ -151,7 +151,7 @@ export class Archiver {
     await this.#dropBackup();
     const error = new RaftError('RAFT_CHANNEL_LOST', `cannot use the cluster's backup: ${result.unusable}`);
     if (this.#schedule.failures >= UNUSABLE_BACKUPS) this.#failures.throwOrWarn(error);
-    else this.#failures.warn('retrying a backup', error);
+    else this.#failures.logBehind('retrying a backup', error);
   }
 
   async #saveBackup(backup: Backup, startedAt: number): Promise<void> {

@@ -32,10 +32,10 @@ export class Failures {
     if (this.#settings.once || !(error instanceof RaftError) || finalErrors.has(error.code)) throw error;
     if (performance.now() - (this.#warnedAt ?? -Infinity) < WARNING_INTERVAL_MS) return;
     this.#warnedAt = performance.now();
-    this.warn('the archive is falling behind', error);
+    this.logBehind('the archive is falling behind', error);
   }
 
-  warn(message: string, error: unknown): void {
+  logBehind(message: string, error: unknown): void {
     this.#settings.logger('warn', `${message}: ${(error as Error).message}`, { event: 'archive_behind', error });
   }
 

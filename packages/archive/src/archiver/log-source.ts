@@ -45,7 +45,7 @@ export class LogSource {
     const stream = (this.#stream ??= new LogStream(this.#client, this.#request(end), address));
     const page = await stream.next().catch((error: unknown) => {
       if (stream.address === undefined) throw error;
-      this.#failures.warn(`cannot read the log of ${stream.address}`, error);
+      this.#failures.logBehind(`cannot read the log of ${stream.address}`, error);
       return null;
     });
     if (page === undefined) return void this.close();
