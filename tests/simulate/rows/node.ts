@@ -92,7 +92,7 @@ const nameOf = ({ command }: LeaderRun): string => parse(untagged(command))[0];
 
 /**
  * The level `rows`. Each process gets a random release of `market.ts`, and every result, read and final state must match the model.
- * With `usesClub`, it is the level `constraints`, where most calls are those of `club.ts`.
+ * With `usesClub`, it is the level `constraints`, where most calls come from `club.ts`.
  */
 export class RowsRun implements VersionedRun {
   readonly application: VersionedApplication;

@@ -160,7 +160,7 @@ test('keeping the unknown properties of many elements takes linear work', async 
   );
   await t.restart('1', release(libraries.zod.order, own));
   encodings = 0;
-  expect(await t.propose('1', (db) => db.a.get('x').lines.reverse().length)).toBe(300);
+  expect(await t.propose('1', (db) => db.a.get('x').lines.unshift({ sku: 'b' }))).toBe(301);
   expect(encodings).toBeLessThan(3 * 300);
 });
 

@@ -42,7 +42,7 @@ test('a command can swap values, and move one to a new key, without a report on 
   await t.expectHealthy();
 });
 
-test('the check sees uncommitted writes, and forgets those of a lost term', async () => {
+test('the check sees uncommitted writes, and forgets the writes of a lost term', async () => {
   const t = await startRows(unique());
   const old = t.leader();
   const release = t.holdEntries(old);

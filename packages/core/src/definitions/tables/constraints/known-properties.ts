@@ -62,7 +62,7 @@ export class KnownProperties {
     return holders.map((each) => each[name as never]);
   }
 
-  /** Comparing each value with those of all other elements would be quadratic. An old state may have a value that no row can hold. */
+  /** Comparing the values of all elements pairwise would be quadratic. An old state may have a value that no row can hold. */
   #textOf(value: unknown): string | undefined {
     const encoded = attempt(() => this.#rows.encode([value]));
     return isBytes(encoded) ? encoded.toBase64() : encoded;

@@ -63,7 +63,7 @@ function findProblem(validator: Validator, row: object, copy: object, known: Kno
     // zod returns a promise in both cases.
     return { message: 'a check of the schema threw an error, or is asynchronous', path: [] };
   } catch (error) {
-    // The message may quote any part of a value, as those of `JSON.parse` do.
+    // The message may quote any part of a value, as an error of `JSON.parse` does.
     return {
       message: `a check of the schema threw ${isError(error) ? `an error (${error.name})` : 'a value'}`,
       path: [],
