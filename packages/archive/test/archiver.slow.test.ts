@@ -101,7 +101,7 @@ describe('a backup in progress', () => {
     const [next] = await world.events({ after });
     expect(describeEvent(next!)).toBe('call a:2>3');
     // Neither cursor needs the backup before the one that was in progress.
-    await world.sync({ keepMs: 0 });
+    await world.sync({ keepMs: 0, deleteOlder: true });
     expect(await world.feed({ after })).toEqual(['call a:2>3']);
     expect(await world.feed({ after: next!.cursor })).toEqual([]);
   });

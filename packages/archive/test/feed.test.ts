@@ -168,7 +168,7 @@ test('a period may end in what the archive has gained during the read', async ()
   const world = await archivedWorld();
   await world.call('put', 'a', 2);
   const until = world.moment();
-  world.frozenAt = until.getTime();
+  world.frozenAt = until.getTime() + 1;
   const feed = readChanges(world.directory, { until });
   await feed.next();
   await world.sync();
@@ -258,7 +258,7 @@ describe('cursors', () => {
     const [checkpoint] = await world.events({ tables, after: old });
     expect(checkpoint).toMatchObject({ cause: 'checkpoint', changes: [] });
     await world.call('register', 'ann');
-    await world.sync({ keepMs: 0 });
+    await world.sync({ keepMs: 0, deleteOlder: true });
     expect(await world.feed({ tables, after: checkpoint!.cursor })).toEqual(['call ann:->-']);
     await expect(world.feed({ tables, after: old })).rejects.toMatchObject(gone);
   });

@@ -189,7 +189,7 @@ describe('the disk', () => {
       return handle;
     });
     await expect(world.runBriefly()).rejects.toMatchObject({ code: 'ENOSPC' });
-    await world.sync({ keepMs: 0 });
+    await world.sync({ keepMs: 0, deleteOlder: true });
     expect(await world.prices({ key: 'b' })).toEqual({ b: 2 });
   });
 

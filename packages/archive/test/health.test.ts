@@ -97,6 +97,20 @@ describe('a running archiver', () => {
   });
 });
 
+test('a copy with an intact backup is readable, although its headers list that backup as corrupt', async () => {
+  const world = await archivedWorld();
+  const at = await world.call('put', 'a', 2);
+  await world.call('put', 'a', 3);
+  const file = world.files('backup')[0]!;
+  const intact = readFileSync(file);
+  flipBit(file);
+  await world.sync();
+  await expect(world.prices({ at })).rejects.toMatchObject(gone);
+  writeFileSync(file, intact);
+  expect(await world.prices({ at })).toEqual({ a: 2 });
+  expect((await world.feed())[0]).toBe('initial a:->1');
+});
+
 test('a backup that stays unusable is reported, and fails a run with once', async () => {
   const world = await archivedWorld();
   const outdated = await buffer(world.client.backup());

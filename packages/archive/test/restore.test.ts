@@ -104,9 +104,13 @@ describe('the tables of a restored point', () => {
   }
 
   /** Starts a copy from the archive's latest point. */
-  async function restore(world: World, ...names: string[]): Promise<Record<string, unknown>> {
-    const file = join(world.root, 'restored');
-    await writeBackup(world.directory, file);
+  function restore(world: World, ...names: string[]): Promise<Record<string, unknown>> {
+    return restoreAt(world, undefined, names);
+  }
+
+  async function restoreAt(world: World, at: number | undefined, names: string[]): Promise<Record<string, unknown>> {
+    const file = join(world.root, `restored-${at}`);
+    await writeBackup(world.directory, file, { at });
     const node = await startNode({
       id: 'copy',
       bootstrap: { copy: 'copy' },
@@ -114,6 +118,8 @@ describe('the tables of a restored point', () => {
       storage: memoryStorage(),
       stateMachine: release(...names),
       logger: silent,
+      heartbeatIntervalMs: 5,
+      electionTimeoutMs: { min: 10, max: 11 },
       restoreFrom: () => createReadStream(file),
     });
     onTestFinished(() => node.stop());
@@ -154,10 +160,25 @@ describe('the tables of a restored point', () => {
     await world.call('put', 'b', 2);
     await world.restart({ stateMachine: release('b', 'c') });
     const at = await world.call('put', 'c', 2);
-    await deploy(world, ['b', 'c', 'd'], 'b');
+    await deploy(world, ['b'], 'b');
+    await deploy(world, ['b', 'd'], 'b');
     const file = join(world.root, 'earlier');
     await writeBackup(world.directory, file, { at });
     await expect(pricesOf(file, { tables: ['d'] })).rejects.toThrow('the tables are: a, b, c');
+  });
+
+  test('include an empty one that the archiver saw only later, but not at the points that it had seen before', async () => {
+    const world = await archivedWorld({ stateMachine: release('a', 'b') });
+    const before = await world.call('put', 'b', 1);
+    await world.sync();
+    await world.restart({ stateMachine: release('b') });
+    await world.call('put', 'b', 2);
+    await world.restart({ stateMachine: release('b', 'c') });
+    const at = await world.call('put', 'b', 3);
+    await world.call('put', 'b', 4);
+    await world.sync();
+    expect(await restoreAt(world, at, ['b', 'c'])).toEqual({ a: 1, b: 3 });
+    await expect(restoreAt(world, before, ['b', 'c'])).rejects.toThrow('if a was renamed');
   });
 
   test('omit one that was removed before the backup', async () => {

@@ -1,6 +1,8 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { describe, expect, test, vi } from 'vitest';
 import { acceptCluster, archive, archiveStatus } from '../src/index.js';
+import { chooseRetention } from '../src/archiver/retention.js';
+import type { Backup } from '../src/files/format.js';
 import { DAY_MS, gone, invalid, skewLocalClock, World } from './support.js';
 
 /** An archive with a retention of 90 days, and a backup on each of the days 0, 20, 40 and 60. */
@@ -44,6 +46,8 @@ describe('the retention', () => {
       await expect(world.sync({ keepMs })).rejects.toMatchObject({ ...invalid, message: expect.stringMatching(text) });
     // People pass 0 to mean "unlimited".
     await expect(world.run({ keepMs: 0 }).done).rejects.toMatchObject(invalid);
+    await expect(world.sync({ keepMs: 0 })).rejects.toMatchObject(invalid);
+    await expect(archive(world.client, `${world.root}/new`, { once: true, keepMs: 0 })).rejects.toMatchObject(invalid);
     await expect(world.sync({ deleteOlder: true })).rejects.toMatchObject(invalid);
     expect(readdirSync(world.directory)).toEqual(files);
 
@@ -64,6 +68,44 @@ describe('the retention', () => {
     const { world, keepDays } = await oldArchive();
     await world.backUp({ keepMs: 0 });
     expect([await keepDays(), world.files('backup').length]).toEqual([90, 1]);
+  });
+
+  test.each([
+    [[60, 20], 7, false],
+    [[20], 7, false],
+    [[1, 0], 0.004, false],
+    [[8.5, 7.5, 0], 7, false],
+    [[8.1, 7.1, 1.1], 7, true],
+    [[60, 20], 90, true],
+  ])('is unknown, with backups that are %j days old, and may become %d days: %s', (ages, days, isAccepted) => {
+    const backups = ages.map((age) => Date.now() - age * DAY_MS).map((time) => ({ time, savedAt: time }) as Backup);
+    const settings = { keepMs: days * DAY_MS, deleteOlder: false, erases: false, logger() {} };
+    const choose = (): unknown => chooseRetention('archive', settings, undefined, backups);
+    if (isAccepted) expect(choose()).toBe(settings.keepMs);
+    else expect(choose).toThrow('cannot shorten');
+  });
+
+  test('reveals the loss of the oldest files, until they would have expired', async () => {
+    const { world, goTo } = await oldArchive();
+    const lostSince = async (): Promise<unknown> => (await archiveStatus(world.directory)).lostSince;
+    const { since } = (await archiveStatus(world.directory)).ranges[0]!;
+    const kept = world.files('backup')[2]!.replace(/backup$/, '');
+    for (const file of [...world.files('log'), ...world.files('backup')]) if (file < kept) rmSync(file);
+    expect(await lostSince()).toEqual(since.time);
+    await world.backUp();
+    expect(world.logged.filter((event) => event === 'archive_corrupt')).toHaveLength(1);
+    expect(await lostSince()).toEqual(since.time);
+    goTo(131);
+    await world.sync();
+    expect(await lostSince()).toBeUndefined();
+  });
+
+  test.each([0, 30])('reports no loss after %d days have become 90 again', async (days) => {
+    const { world } = await oldArchive();
+    await world.sync({ keepMs: days * DAY_MS, deleteOlder: true });
+    await world.sync({ keepMs: 90 * DAY_MS });
+    expect(await archiveStatus(world.directory)).not.toHaveProperty('lostSince');
+    expect(world.logged).not.toContain('archive_corrupt');
   });
 
   test('is unlimited, with a warning, if only the backups are left', async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { archiveStatus } from '../src/index.js';
+import { centsShop } from './shop.js';
 import { archivedWorld, DAY_MS, gone, invalid, skewLocalClock } from './support.js';
 
 describe('expiry', () => {
@@ -92,6 +93,41 @@ describe("the log's time", () => {
     expect(await world.prices({ at: index })).toEqual({ a: 4 });
     expect(await world.prices({ at: after })).toEqual({ a: 5 });
     expect(await world.feed({ since: before })).toEqual(['call a:1>2', 'call a:2>3', 'call a:3>4', 'call a:4>5']);
+  });
+
+  test.each(['a backup', 'a version switch', 'only calls'])(
+    'keeps the rows of each archived time through a small step back with %s',
+    async (event) => {
+      const world = await archivedWorld();
+      const start = (world.frozenAt = +world.moment());
+      await world.call('put', 'a', 2);
+      world.frozenAt = start + 300;
+      await world.sync();
+      const points = [new Date(start), (await archiveStatus(world.directory)).completeUntil];
+      world.frozenAt = start - 4000;
+      await world.call('put', 'a', 3);
+      if (event === 'a version switch') await world.deploy(centsShop, 2);
+      await (event === 'a backup' ? world.backUp() : world.sync());
+      await world.call('put', 'a', 4);
+      world.frozenAt = start + 1000;
+      await world.sync();
+      for (const at of points) {
+        expect(await world.prices({ at })).toEqual({ a: 2 });
+        expect(await world.feed({ until: at })).toEqual(['initial a:->1', 'call a:1>2']);
+      }
+    },
+  );
+
+  test('is not complete while it stalls', async () => {
+    const world = await archivedWorld();
+    const at = new Date((world.frozenAt = +world.moment()));
+    await world.call('put', 'a', 2);
+    await world.sync();
+    await expect(world.prices({ at })).rejects.toMatchObject(gone);
+    await world.call('put', 'a', 3);
+    world.frozenAt++;
+    await world.sync();
+    expect(await world.prices({ at })).toEqual({ a: 3 });
   });
 
   test('stalls during a small step back, so no point is ambiguous', async () => {

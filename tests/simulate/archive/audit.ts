@@ -17,17 +17,8 @@ type Located = Pick<FeedEvent, 'index' | 'time'>;
 const distance = (event: Located, point: Point): number =>
   typeof point === 'number' ? event.index - point : event.time - point.getTime();
 
-const positionsOf = (model: Model, point: Point): Position[] =>
+export const positionsOf = (model: Model, point: Point): Position[] =>
   typeof point === 'number' ? model.positionsWith(point) : model.positionsAt(point.getTime());
-
-/** An archive that ends while the time stalls is already complete until that time. `status` limits where it may end. */
-export function restorablePositions(model: Model, point: Point, status?: Status): Position[] {
-  const isAtEnd = (call: Position): boolean =>
-    status?.ranges.some(({ until: { index } }) => {
-      return model.histories[call.history]!.calls.findLast((each) => each.index <= index) === call;
-    }) ?? true;
-  return [...(point instanceof Date ? model.stalledCalls(+point).filter(isAtEnd) : []), ...positionsOf(model, point)];
-}
 
 const isRepeatedTime = (model: Model, point: Point): boolean =>
   point instanceof Date && model.repeatedTimes.some(({ from, to }) => from <= +point && +point <= to);
@@ -222,7 +213,7 @@ async function checkRestore(
     throw new Error(`${what} has failed, with the ranges ${JSON.stringify(status.ranges)}`, { cause: error });
   }
   assert(!isAmbiguous(model, status, feed, at), `${what} is ambiguous, but has succeeded`);
-  const state = matchState(model, rows, restorablePositions(model, at, status), selection, what);
+  const state = matchState(model, rows, positionsOf(model, at), selection, what);
   world.count(typeof at === 'number' ? 'restore by index' : 'restore by time');
   if (index === undefined) return;
   matchState(model, rows, model.positionsWith(index), selection, `${what}, which reports index ${index}`);
@@ -249,6 +240,7 @@ export async function audit(world: World): Promise<FeedEvent[]> {
 
   const status = await reader.status();
   assert.equal(status.keepMs, model.keepMs, 'wrong retention');
+  assert.equal(status.lostSince, undefined, 'an expiry is reported as a loss');
   for (const { cause, index, version } of feed)
     if (version !== undefined)
       assert(rangesWith(status, index) > 0, `no range has the ${cause} at index ${index}: ${JSON.stringify(status)}`);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { drawPoint, matchState, mayBeAmbiguous, rangesWith, restorablePositions } from './audit.js';
+import { drawPoint, matchState, mayBeAmbiguous, positionsOf, rangesWith } from './audit.js';
 import { corrupt, excuses } from './corruption.js';
 import { describe, FeedCheck } from './feed-check.js';
 import { codeOf, type Point, Reader, type Status } from './reader.js';
@@ -30,7 +30,7 @@ async function findLostPoint(
 ): Promise<string | undefined> {
   for (const at of points) {
     const rows = await reader.rows(at, {}).catch((error: unknown) => ({ error }));
-    if (!('error' in rows)) matchState(model, rows, restorablePositions(model, at), {}, `the copy at ${describe(at)}`);
+    if (!('error' in rows)) matchState(model, rows, positionsOf(model, at), {}, `the copy at ${describe(at)}`);
     else if (codeOf(rows.error) === 'RAFT_INVALID_ARGUMENT' && mayBeAmbiguous(model, at)) continue;
     else if (codeOf(rows.error) !== 'RAFT_HISTORY_GONE' || rangesWith(status, at) > 0)
       return `${describe(at)} is lost, with the ranges ${JSON.stringify(status.ranges)}: ${String(rows.error)}`;
@@ -87,7 +87,8 @@ export async function loseFiles(world: World): Promise<void> {
   await world.catchUp();
   await world.stopArchiver();
   const copy = new Reader(join(world.root, 'losing'), world.reader.stateMachine);
-  const points = await drawPoints(world, await world.reader.status());
+  const before = await world.reader.status();
+  const points = await drawPoints(world, before);
   cpSync(world.reader.directory, copy.directory, { recursive: true });
   const archiver = world.startArchiver({ directory: copy.directory, verifyEveryMs: 0 });
   const recovers = async (among: readonly Point[]): Promise<void> => {
@@ -112,14 +113,21 @@ export async function loseFiles(world: World): Promise<void> {
     await sleep(draw.integer(0, 100));
     const names = filesOf(copy.directory);
     const [newest, backup] = [names.at(-1)!, names.findLast((name) => name.endsWith('.backup'))!];
-    const victims = draw.pick([[newest], [backup], draw.shuffle(names).slice(0, draw.integer(1, 4)), undefined]);
-    for (const name of victims ?? names) {
+    // A cleanup job deletes the oldest files.
+    const deleted = draw.pick([undefined, undefined, undefined, names, names.slice(0, draw.integer(1, names.length))]);
+    for (const name of deleted ?? draw.pick([[newest], [backup], draw.shuffle(names).slice(0, draw.integer(1, 4))])) {
       const path = join(copy.directory, name);
-      world.note(`in a copy of ${name}: ${victims === undefined ? (rmSync(path), 'delete') : corrupt(draw, path)}`);
+      world.note(`in a copy of ${name}: ${deleted ? (rmSync(path), 'delete') : corrupt(draw, path)}`);
     }
   });
   await recovers(points);
   await world.stopArchiver();
+  const { lostSince, ranges } = await copy.status();
+  const { since } = before.ranges[0]!;
+  assert(
+    +(lostSince ?? ranges[0]!.since.time) === +since.time,
+    `the loss of the oldest points is not reported: ${JSON.stringify({ since, lostSince, ranges })}`,
+  );
   await checkFeed(world, copy);
   rmSync(copy.directory, { recursive: true });
   world.count('lost files');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drawPoint, matchState, mayBeAmbiguous, restorablePositions } from './audit.js';
+import { drawPoint, matchState, mayBeAmbiguous, positionsOf } from './audit.js';
 import type { Draw } from './draw.js';
 import { describe, type Excuses, FeedCheck, type FeedEvent } from './feed-check.js';
 import { BEGINNING, END } from './model.js';
@@ -62,7 +62,7 @@ export async function checkCorruption(world: World, feed: readonly FeedEvent[]):
       const isRefused = at !== undefined && codeOf(error) === 'RAFT_INVALID_ARGUMENT' && mayBeAmbiguous(model, at);
       if (!isRefused && !isExpected(error)) throw error;
     });
-    const positions = at === undefined ? [model.position] : restorablePositions(model, at);
+    const positions = at === undefined ? [model.position] : positionsOf(model, at);
     if (rows !== undefined) matchState(model, rows, positions, {}, `the restore at ${describe(at)}`);
   }
 

@@ -81,8 +81,6 @@ export class Model {
   loggedAfter: number = 0;
   /** The times over which the clock has gone back by more than 5 s. */
   readonly repeatedTimes: { readonly from: number; readonly to: number }[] = [];
-  /** After each smaller step back: the position at the step, and the time that the clock had reached. */
-  readonly stalls: { readonly after: Position; readonly reached: number }[] = [];
   /** The cluster was at `position` from `time` until the time of the next item. */
   readonly #timeline: { readonly time: number; readonly position: Position }[] = [];
   #state: State = { rows: new Map(), version: 1 };
@@ -164,13 +162,6 @@ export class Model {
     return this.#timeline
       .filter((item, at) => item.time <= time && time < (this.#timeline[at + 1]?.time ?? Infinity))
       .map(({ position }) => position);
-  }
-
-  /** The calls that got at most `time`, although the clock had shown `time` before a small step back. */
-  stalledCalls(time: number): Call[] {
-    return this.stalls.flatMap(({ after, reached }) =>
-      this.calls.filter((call) => time <= reached && compare(call, after) > 0 && call.time <= time),
-    );
   }
 
   /** The positions that have `index`. */

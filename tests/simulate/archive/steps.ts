@@ -276,7 +276,6 @@ async function replaceCluster(world: World): Promise<void> {
 function markSmallStepBack(world: World, before: number): void {
   const { cluster, model } = world;
   world.highestTime = Math.max(world.highestTime, before);
-  model.stalls.push({ after: model.position, reached: before });
   model.markTime(before);
   model.markTime(Math.max(cluster.now(), model.calls.at(-1)!.time));
 }

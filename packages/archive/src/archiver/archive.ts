@@ -20,7 +20,7 @@ export interface ArchiveOptions {
   readonly once?: boolean | undefined;
   /**
    * The retention: how far back a restore or a cursor must work, in milliseconds. Older files are deleted. The archive stores it, and
-   * a shorter one needs `deleteOlder`. With `once`, 0 erases the history and leaves the retention unchanged.
+   * a shorter one needs `deleteOlder`. With `once` and `backupEveryMs: 0`, 0 erases the history and leaves the retention unchanged.
    * Default: the stored retention, or 7 days for a new archive.
    */
   readonly keepMs?: number | undefined;
@@ -91,7 +91,7 @@ async function run(
   const writer = new ArchiveWriter(directory, {
     keepMs,
     deleteOlder,
-    erases: once && keepMs === 0,
+    erases: once && keepMs === 0 && (backupEveryMs === 0 || deleteOlder),
     groupReadable,
     logger,
   });

@@ -70,8 +70,9 @@ export class PendingBackup {
       id: randomBytes(6).toString('hex'),
       history,
       index: info.index,
-      // `info.time` is from one server's clock, which the voters may have overruled.
-      time: Math.max(start.time, time),
+      // `info.time` is from one server's clock, which the voters may have overruled. The rows at `start.time` are final, and
+      // after a small step back of the clock, the backup can have later calls with an earlier time.
+      time: Math.max(start.time + 1, time),
       savedAt: Date.now(),
       bytes: info.bytes,
       version,

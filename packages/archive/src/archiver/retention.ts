@@ -35,6 +35,10 @@ export function chooseRetention(
   backups: readonly Backup[] | undefined,
 ): number | undefined {
   const wantedMs = erases ? undefined : keepMs;
+  if (wantedMs === 0 && storedMs !== 0 && !deleteOlder)
+    throw new InvalidArgumentError(
+      `a retention of 0 is not unlimited, and would delete all history of the archive ${directory}; pass a long --keep (keepMs), or confirm with --delete-older (deleteOlder)`,
+    );
   if (backups === undefined) return wantedMs ?? DEFAULT_KEEP_MS;
   if (wantedMs === undefined && storedMs === undefined && !erases)
     logger('warn', `the archive ${directory} has no retention, so it grows until you pass --keep (keepMs)`, {
@@ -43,9 +47,7 @@ export function chooseRetention(
   if (wantedMs === undefined || wantedMs === storedMs) return storedMs;
 
   const change = `the retention of the archive ${directory}${storedMs === undefined ? '' : ` from ${describeRetention(storedMs)}`} to ${describeRetention(wantedMs)}`;
-  // Each backup is followed by an expiry. So an unknown retention is longer than one that would have deleted more at that moment.
-  const isShorter =
-    storedMs === undefined ? lossOf(backups, wantedMs, backups.at(-1)) !== undefined : wantedMs < storedMs;
+  const isShorter = storedMs === undefined ? keepsMoreThan(backups, wantedMs) : wantedMs < storedMs;
   if (isShorter && !deleteOlder) {
     const loss = lossOf(backups, wantedMs, { time: Date.now(), savedAt: Date.now() }) ?? 'nothing yet';
     throw new InvalidArgumentError(
@@ -54,6 +56,15 @@ export function chooseRetention(
   }
   logger('info', `changing ${change}`, { event: 'archive_retention' });
   return wantedMs;
+}
+
+/**
+ * Whether an archive has more history than an archiver with `keepMs` would have left. That archiver would have expired files at its
+ * last backup, and with daily backups, would be at most two days behind with them.
+ */
+function keepsMoreThan(backups: readonly Backup[], keepMs: number): boolean {
+  const excessMs = Date.now() - (backups[0]?.savedAt ?? Infinity) - keepMs;
+  return excessMs > Math.min(keepMs, 2 * DAY_MS) || lossOf(backups, keepMs, backups.at(-1)) !== undefined;
 }
 
 /** Describes what `keepMs` deletes at that moment, if anything. */

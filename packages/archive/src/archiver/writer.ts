@@ -53,7 +53,10 @@ export class ArchiveWriter {
   readonly #settings: WriterSettings;
   #archiveId: string = randomUUID();
   #corrupt: Header['corrupt'];
+  #oldest: Header['oldest'];
   #tables: Header['tables'];
+  /** The last index at which the cluster is known to have had these tables. */
+  #tablesSeenAt = 0;
   #isShared = false;
   #number = 0;
   #segment: SegmentWriter | undefined;
@@ -88,14 +91,16 @@ export class ArchiveWriter {
     this.#isShared = groupReadable;
     if (newest === undefined) return;
 
-    const { archiveId, backup, clusterUuid, corrupt, history, number, pendingBackup } = newest.segment;
+    const { archiveId, backup, clusterUuid, corrupt, history, number, oldest, pendingBackup } = newest.segment;
     const { bytes, index, isCorrupt, mark, time } = newest.end;
     // A process that was killed may not have synced its last page, and the next segment will depend on that page.
     await syncSegment(directory, number);
     this.#isShared ||= await isGroupReadable(pathOf(directory, number, 'log'));
     this.#archiveId = archiveId;
     this.lastBackup = backup;
+    this.#oldest = oldest;
     this.#tables = newest.segment.tables;
+    this.#tablesSeenAt = index;
     this.end = { clusterUuid, history, start: { index, time, mark } };
     this.#previous = { index, time, bytes };
     this.logBytes = await this.#bytesFrom(logs.filter((each) => each >= (backup?.number ?? Infinity)));
@@ -105,10 +110,10 @@ export class ArchiveWriter {
       });
     if (this.#adopt(findings)) this.needsBackupFrom = undefined;
     // On a full disk, this has to come before any write.
-    await this.#expire();
+    await this.#expire(this.#advanceOldest());
+    const hasChanged = !isDeepStrictEqual([this.#corrupt, this.#oldest], [corrupt, oldest]);
     // Readers are waiting for the backup that an earlier process was taking.
-    if (pendingBackup !== undefined || this.keepMs !== storedMs || !isDeepStrictEqual(this.#corrupt, corrupt))
-      await this.#startSegment({});
+    if (pendingBackup !== undefined || this.keepMs !== storedMs || hasChanged) await this.#startSegment({});
   }
 
   /** Records what a verification has found, so that `archiveStatus` knows it. `tip` is from before the verification. */
@@ -140,7 +145,7 @@ export class ArchiveWriter {
     const start = { index: page.through, time: this.end?.start.time ?? 0, mark: page.mark.toBase64() };
     this.end = { clusterUuid: page.clusterUuid, history, start };
     this.needsBackupFrom = page.through;
-    if (isNewHistory) this.#tables = undefined;
+    if (isNewHistory) [this.#tables, this.#tablesSeenAt] = [undefined, page.through];
     await this.#startSegment({});
   }
 
@@ -148,7 +153,9 @@ export class ArchiveWriter {
     const end = this.end!;
     let { time } = end.start;
     let { stepBack, switched }: Pick<Header, 'stepBack' | 'switched'> = {};
-    const passTime = (completeUntil: number): void => {
+    const passTime = (shown: number): void => {
+      // The next page may have more calls of the same millisecond.
+      const completeUntil = Math.max(0, shown - 1);
       if (completeUntil < time - MAX_STEP_BACK_MS) {
         const [from, to] = [Math.max(time + 1, stepBack?.from ?? 0), Math.min(completeUntil, stepBack?.to ?? Infinity)];
         [stepBack, time] = [{ from, to }, completeUntil];
@@ -156,8 +163,7 @@ export class ArchiveWriter {
       time = Math.max(time, completeUntil);
     };
     for (const entry of decodeRowLog(end.start.index, page.entries)) {
-      // The next page may have more calls of the same millisecond.
-      if (entry.kind === 'time') passTime(Math.max(0, entry.time - 1));
+      if (entry.kind === 'time') passTime(entry.time);
       else if (entry.kind === 'switch')
         switched = { index: switched?.index ?? entry.index - 1, time: switched?.time ?? time, lastIndex: entry.index };
     }
@@ -176,8 +182,11 @@ export class ArchiveWriter {
   /** The log does not show a deploy that adds or removes a table, and a restore needs the list to recognize a rename. */
   #noteTables({ tables, through }: RowLogPage): boolean {
     const known = this.#tables?.names ?? (this.lastBackup && Object.keys(this.lastBackup.tables));
-    if (known === undefined || tables.length === 0 || isDeepStrictEqual(new Set(known), new Set(tables))) return false;
-    this.#tables = { index: through, names: tables };
+    if (tables.length === 0) return false;
+    const after = this.#tablesSeenAt;
+    this.#tablesSeenAt = through;
+    if (known === undefined || isDeepStrictEqual(new Set(known), new Set(tables))) return false;
+    this.#tables = { after, index: through, names: tables };
     return true;
   }
 
@@ -196,21 +205,30 @@ export class ArchiveWriter {
     else if (this.#isShared) await shareWithGroup(file);
     this.#pendingBackup = undefined;
     this.lastBackup = backup ?? this.lastBackup;
-    await this.#startSegment({});
-    if (backup === undefined) return;
+    if (backup === undefined) return this.#startSegment({});
+    await this.#checkFiles();
     this.backups.push(backup);
+    const oldest = this.#advanceOldest();
+    await this.#createSegment({});
     if (backup.index >= (this.needsBackupFrom ?? 0)) this.needsBackupFrom = undefined;
-    await this.#expire();
+    await this.#expire(oldest);
   }
 
   close(): Promise<void> {
     return this.#closeSegment();
   }
 
-  async #expire(): Promise<void> {
-    const [directory, { erases, logger }] = [this.#directory, this.#settings];
-    const keepMs = erases ? 0 : (this.keepMs ?? Infinity);
+  /** Returns the backup before which everything has expired, if any, and notes it for the next header. */
+  #advanceOldest(): Backup | undefined {
+    const keepMs = this.#settings.erases ? 0 : (this.keepMs ?? Infinity);
     const oldest = oldestNeeded(this.backups, keepMs, { time: this.end!.start.time, savedAt: Date.now() });
+    const first = oldest ?? this.#oldest ?? this.backups[0];
+    this.#oldest = first && { number: first.number, time: first.time };
+    return oldest;
+  }
+
+  async #expire(oldest: Backup | undefined): Promise<void> {
+    const [directory, { logger }] = [this.#directory, this.#settings];
     if (oldest === undefined) return;
     if (oldest !== this.backups[0])
       logger('info', `deleting ${describeExpiry(this.backups, oldest)}`, { event: 'archive_expired' });
@@ -255,6 +273,8 @@ export class ArchiveWriter {
       backup: this.lastBackup,
       keepMs: this.keepMs === Infinity ? null : this.keepMs,
       corrupt: this.#corrupt,
+      oldest: this.#oldest,
+      hasFinalTimes: true,
       tables: this.#tables,
       ...fields,
       number: ++this.#number,

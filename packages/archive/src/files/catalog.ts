@@ -1,7 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { InvalidArgumentError, type LogIndex } from '@raft/core';
+import { isFromBackup } from '@raft/core/internal';
+import { decodeMark } from '@raft/service/internal';
 import { fileError, ignoreMissing } from './errors.js';
-import { type Backup, type Header, listNumbers, pathOf, type Position, type Segment } from './format.js';
+import { type Backup, type Header, keepMsOf, listNumbers, pathOf, type Position, type Segment } from './format.js';
 import { SegmentReader } from './segment-file.js';
 
 /** The archive has the rows at every point from the first of `backups` to `until`. */
@@ -17,14 +19,18 @@ export interface Catalog {
   readonly directory: string;
   /** Oldest first, like `ranges`. */
   readonly backups: readonly Backup[];
-  /** A header describes these, but their files are missing, truncated or known to be corrupt. */
+  /** A header describes these, but their files are missing or truncated, or with `omitsCorrupt`, listed as corrupt. */
   readonly lostBackups: readonly Backup[];
+  /** The backup with which the archive should begin, unless a later one covers the retention. */
+  readonly oldest: Header['oldest'];
   /** The archiver has written entries after `index`, which this segment and the next readable one lack. */
   readonly brokenSegments: readonly { readonly number: number; readonly index: LogIndex }[];
   readonly corrupt: NonNullable<Header['corrupt']>;
   readonly ranges: readonly Range[];
   /** Each has entries after `from` and up to `through`, perhaps with gaps. */
   readonly histories: readonly { readonly number: number; readonly from: LogIndex; readonly through: LogIndex }[];
+  /** The log begins where its cluster was founded without data, so there are no earlier calls. */
+  readonly beginsAtFounding: boolean;
   readonly stepsBack: readonly NonNullable<Header['stepBack']>[];
   /** Oldest first. */
   readonly tableLists: readonly (NonNullable<Header['tables']> & { readonly history: number })[];
@@ -85,8 +91,17 @@ async function readSegments(directory: string): Promise<Segment[]> {
   return segments;
 }
 
-/** `verifies` selects segments whose pages are all read. For the others, the right size is enough. */
-export async function readCatalog(directory: string, verifies?: (number: number) => boolean): Promise<Catalog> {
+export interface CatalogOptions {
+  /** Omits the backups that the archiver has found corrupt. A reader tries them anyway, because in a copy they may be intact. */
+  readonly omitsCorrupt?: boolean;
+  /** Selects segments whose pages are all read. For the others, the right size is enough. */
+  readonly verifies?: (number: number) => boolean;
+}
+
+export async function readCatalog(
+  directory: string,
+  { omitsCorrupt, verifies }: CatalogOptions = {},
+): Promise<Catalog> {
   const segments = await readSegments(directory);
   const corrupt = segments.at(-1)?.corrupt ?? { log: [], backup: [] };
   const brokenSegments: Catalog['brokenSegments'][number][] = [];
@@ -115,7 +130,8 @@ export async function readCatalog(directory: string, verifies?: (number: number)
     if (stepBack !== undefined) stepsBack.push(stepBack);
     if (backup !== undefined && backup.id !== last?.backup?.id) {
       const isWhole = (await sizeOf(pathOf(directory, backup.number, 'backup'))) === backup.bytes;
-      (isWhole && !corrupt.backup.includes(backup.number) ? backups : lostBackups).push(backup);
+      const isOmitted = omitsCorrupt === true && corrupt.backup.includes(backup.number);
+      (isWhole && !isOmitted ? backups : lostBackups).push(backup);
     }
     last = segment;
   }
@@ -125,14 +141,26 @@ export async function readCatalog(directory: string, verifies?: (number: number)
     directory,
     backups,
     lostBackups,
+    oldest: newest && oldestOf(newest.segment, newest.end, backups),
     brokenSegments,
     corrupt,
     ranges: rangesOf(backups, stretches),
     histories: historiesOf(stretches),
+    beginsAtFounding: segments[0] !== undefined && isAtFounding(segments[0]),
     stepsBack,
     tableLists: segments.flatMap(({ history, tables }) => (tables ? { ...tables, history } : [])),
     newest,
   };
+}
+
+/** The log of `joinCluster` starts at a large index. Only the founding has term 1, because the first election is for term 2. */
+const isAtFounding = ({ clusterUuid, start }: Header): boolean =>
+  start.index === 0 ||
+  (decodeMark(Buffer.from(start.mark, 'base64')).term === 1 && !isFromBackup(clusterUuid, undefined));
+
+function oldestOf(header: Header, end: Position, backups: readonly Backup[]): Header['oldest'] {
+  const [{ oldest }, since] = [header, end.time - (keepMsOf(header) ?? Infinity)];
+  return oldest && !backups.some(({ number, time }) => number > oldest.number && time <= since) ? oldest : undefined;
 }
 
 function historiesOf(stretches: readonly Stretch[]): Catalog['histories'] {
@@ -164,8 +192,8 @@ function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Ra
 }
 
 /** Like {@link readCatalog}, but throws unless an archiver has written to the directory. */
-export async function findArchive(directory: string): Promise<Catalog> {
-  const catalog = await readCatalog(directory).catch((error: NodeJS.ErrnoException) => {
+export async function findArchive(directory: string, options?: CatalogOptions): Promise<Catalog> {
+  const catalog = await readCatalog(directory, options).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
     throw new InvalidArgumentError(`cannot read the archive ${directory}: there is no such directory`);
   });
@@ -174,8 +202,8 @@ export async function findArchive(directory: string): Promise<Catalog> {
 }
 
 /** Like {@link findArchive}, for readers. The result has at least one backup. */
-export async function openArchive(directory: string): Promise<Catalog> {
-  const catalog = await findArchive(directory);
+export async function openArchive(directory: string, options?: CatalogOptions): Promise<Catalog> {
+  const catalog = await findArchive(directory, options);
   if (catalog.backups.length > 0) return catalog;
   const lost = catalog.lostBackups.at(-1);
   const reason =

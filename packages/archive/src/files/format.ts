@@ -40,8 +40,17 @@ export interface Header {
   readonly pendingBackup?: number | undefined;
   /** The newest complete backup. Every later header repeats it, so that one corrupt file cannot hide it. */
   readonly backup?: Backup | undefined;
-  /** The tables that the cluster's release defined at `index`, once a deploy has changed them. Later headers of the history repeat it. */
-  readonly tables?: { readonly index: LogIndex; readonly names: readonly string[] } | undefined;
+  /** The oldest backup that has not expired, which tells a loss of the oldest files from their expiry. Only the newest header counts. */
+  readonly oldest?: { readonly number: number; readonly time: number } | undefined;
+  /** The cluster's clock had passed the time of each page. Otherwise, more calls of that millisecond may follow the page. */
+  readonly hasFinalTimes?: true | undefined;
+  /**
+   * The tables that the cluster's release defined at `index`, once a deploy has changed them. That deploy came after the index
+   * `after`. Later headers of the history repeat it.
+   */
+  readonly tables?:
+    | { readonly after?: LogIndex; readonly index: LogIndex; readonly names: readonly string[] }
+    | undefined;
   /** The archive's retention in milliseconds, or null if that is unlimited. Only the newest header counts. */
   readonly keepMs?: number | null | undefined;
   /** The numbers of the files in which the archiver has found corruption. Only the newest header counts. */

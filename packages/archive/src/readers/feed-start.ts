@@ -64,7 +64,7 @@ async function earlyStart(source: FeedSource, backup: Backup, after: number): Pr
   const { from, number } = catalog.histories[0]!;
   const first = { index: from + 1, time: await firstTime(catalog.directory, backup) };
   // A range begins at its backup, even if the log has only later calls.
-  if (from > 0 && period.needsCallsBefore(backup, backup.history)) period.checkSince(first, number);
+  if (!catalog.beginsAtFounding && period.needsCallsBefore(backup, backup.history)) period.checkSince(first, number);
   period.checkBegin(first, number);
   return { kind: 'early', backup, calls: new EarlyCalls(selection, period, { backup, time: first.time, after }) };
 }

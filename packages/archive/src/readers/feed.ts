@@ -161,7 +161,8 @@ export class Feed {
 
   #apply({ name, rows }: Exclude<Mode, Early>, step: Step): AnyEvent | undefined {
     const { index } = step;
-    if (step.kind === 'checked') [this.#checked, this.#hasEnded] = [step, this.#period.isComplete(step, this.#history)];
+    if (step.kind === 'checked')
+      [this.#checked, this.#hasEnded] = [step, this.#period.isComplete({ index, time: step.shown }, this.#history)];
     else if (step.kind === 'time') rows.passTime(index, step.time);
     else if (step.kind === 'switch') rows.switchTo(step.version, step.encoding!);
     const reports = name === 'following' && !this.#period.skips({ index, time: rows.time.now }, this.#history);

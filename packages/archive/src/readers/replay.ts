@@ -81,7 +81,9 @@ async function applyLog(
         return endsEarly();
       }
       if (step.kind === 'checked') {
-        time = step.time;
+        [index, time] = [step.index, step.time];
+        // After a small step back of the clock, later calls can still get an earlier time. They must not change this point.
+        if (at instanceof Date && step.shown > at.getTime()) return done();
         progress((bytes += step.bytes));
       } else if (step.kind === 'time') {
         if (at instanceof Date && step.time > at.getTime()) return done();

@@ -23,6 +23,8 @@ export interface ArchiveStatus {
   readonly lagMs: number;
   /** Oldest first. A gap, a migration or a replaced cluster separates each range from the next. */
   readonly ranges: readonly ArchiveRange[];
+  /** Set if the oldest files were lost before their expiry. The archive lacks the points from this time until its first range. */
+  readonly lostSince?: Date;
   /** The size of the directory. */
   readonly bytes: number;
 }
@@ -34,7 +36,7 @@ export interface ArchiveStatus {
 export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
   checkType('directory', directory, 'string');
   const toPoint = ({ index, time }: Position): ArchiveRange['since'] => ({ index, time: new Date(time) });
-  const catalog = await openArchive(directory);
+  const catalog = await openArchive(directory, { omitsCorrupt: true });
   const ranges = catalog.ranges.map(({ backups, until }) => ({ since: toPoint(backups[0]!), until: toPoint(until) }));
   let bytes = 0;
   for (const name of await readdir(directory))
@@ -42,5 +44,8 @@ export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
   const completeUntil = ranges.at(-1)!.until.time;
   const { segment } = catalog.newest!;
   const [id, keepMs = Infinity] = [segment.archiveId, keepMsOf(segment)];
-  return { id, keepMs, completeUntil, lagMs: Math.max(0, Date.now() - completeUntil.getTime()), ranges, bytes };
+  const lagMs = Math.max(0, Date.now() - completeUntil.getTime());
+  const { backups, oldest } = catalog;
+  const loss = oldest !== undefined && oldest.number < backups[0]!.number && { lostSince: new Date(oldest.time) };
+  return { id, keepMs, completeUntil, lagMs, ranges, ...loss, bytes };
 }

@@ -16,8 +16,8 @@ export type Step =
       readonly nextHistory?: number;
     }
   | { readonly kind: 'backup'; readonly index: LogIndex; readonly backup: Backup }
-  /** The end of a page. `bytes` is its size. */
-  | ({ readonly kind: 'checked'; readonly bytes: number } & Position);
+  /** The end of a page. `bytes` is its size, and the cluster's clock had shown the time `shown`. */
+  | ({ readonly kind: 'checked'; readonly bytes: number; readonly shown: number } & Position);
 
 export interface StepOptions {
   /** Yields each backup at its index. With `follow`, the steps pause at a backup in progress, and without it, they omit that backup. */
@@ -182,7 +182,8 @@ class StepReader {
     if (index < this.#index) return;
     this.#index = index;
     this.#passBackups();
-    this.#steps.push({ kind: 'checked', index, time, bytes: entries.length });
+    const shown = this.#reader?.segment.hasFinalTimes === true ? time + 1 : time;
+    this.#steps.push({ kind: 'checked', index, time, shown, bytes: entries.length });
     yield this.#steps.splice(0);
   }
 

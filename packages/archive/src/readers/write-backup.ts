@@ -63,7 +63,7 @@ export async function writeBackup(
     throw new InvalidArgumentError(
       `the archive has the key-value store only as of ${new Date(backup.time).toISOString()}, so jobs and once could repeat work that the newer rows already show; restore the point index:${backup.index}, or pass acceptOlderKeys (--accept-older-keys)`,
     );
-  await refuseNewerBackup(file, replayed.rows.contents.info.clusterUuid, store.length > 0 ? backup.index : index);
+  await refuseNewerBackup(file, replayed.rows.contents.info.clusterUuid, index, { index: backup.index, store });
   const source = { backup: () => encodeBackup(replayed, tablesAt(catalog, replayed), options.signal) };
   const { keptFile } = await saveBackup(source, file, { logger: options.logger });
   return {
@@ -76,7 +76,8 @@ export async function writeBackup(
 
 /**
  * The tables that the cluster defined at the point: the last list before it, and the tables written since. A restore would take an
- * unlisted table for a rename. One that merely has rows does not count, because a rollback leaves those behind.
+ * unlisted table for a rename. One that merely has rows does not count, because a rollback leaves those behind. The log does not
+ * show when a deploy happened, so the next list counts too if the archiver has not seen the cluster between the point and that list.
  */
 function tablesAt({ tableLists }: Catalog, { backup, index, rows }: Replayed): string[] | undefined {
   const list = tableLists.findLast(
@@ -84,7 +85,10 @@ function tablesAt({ tableLists }: Catalog, { backup, index, rows }: Replayed): s
   );
   const names = list?.names ?? rows.contents.info.tables;
   const written = [...rows.writtenTables].filter(([, at]) => at > (list ?? backup).index).map(([table]) => table);
-  return names && [...new Set([...names, ...written])];
+  const next = tableLists.find(
+    (each) => each.history === backup.history && (each.after ?? Infinity) < index && index < each.index,
+  );
+  return names && [...new Set([...names, ...written, ...(next?.names ?? [])])];
 }
 
 async function* encodeBackup(

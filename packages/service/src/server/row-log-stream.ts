@@ -30,7 +30,7 @@ interface Mark {
 
 const checksumOf = ({ data }: Entry): number => 1 + crc32(data);
 
-function decodeMark(bytes: Uint8Array): Mark {
+export function decodeMark(bytes: Uint8Array): Mark {
   const reader = new VarintReader(bytes);
   const next = (): number => (reader.isAtEnd ? 0 : reader.number());
   return { term: next(), checksum: next(), timeIndex: next(), time: next() };
