@@ -47,7 +47,7 @@ describe('the retention', () => {
     // People pass 0 to mean "unlimited".
     await expect(world.run({ keepMs: 0 }).done).rejects.toMatchObject(invalid);
     await expect(world.sync({ keepMs: 0 })).rejects.toMatchObject(invalid);
-    await expect(archive(world.client, `${world.root}/new`, { once: true, keepMs: 0 })).rejects.toMatchObject(invalid);
+    await expect(archive(world.client, `${world.root}/new`, { keepMs: 0 })).rejects.toMatchObject(invalid);
     await expect(world.sync({ deleteOlder: true })).rejects.toMatchObject(invalid);
     expect(readdirSync(world.directory)).toEqual(files);
 
@@ -79,7 +79,7 @@ describe('the retention', () => {
     [[60, 20], 90, true],
   ])('is unknown, with backups that are %j days old, and may become %d days: %s', (ages, days, isAccepted) => {
     const backups = ages.map((age) => Date.now() - age * DAY_MS).map((time) => ({ time, savedAt: time }) as Backup);
-    const settings = { keepMs: days * DAY_MS, deleteOlder: false, erases: false, logger() {} };
+    const settings = { keepMs: days * DAY_MS, deleteOlder: false, erases: false, once: true, logger() {} };
     const choose = (): unknown => chooseRetention('archive', settings, undefined, backups);
     if (isAccepted) expect(choose()).toBe(settings.keepMs);
     else expect(choose).toThrow('cannot shorten');

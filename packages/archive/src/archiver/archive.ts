@@ -92,6 +92,7 @@ async function run(
     keepMs,
     deleteOlder,
     erases: once && keepMs === 0 && (backupEveryMs === 0 || deleteOlder),
+    once,
     groupReadable,
     logger,
   });

@@ -9,6 +9,7 @@ export interface RetentionSettings {
   readonly deleteOlder: boolean;
   /** This run keeps only the newest backup, and does not change the stored retention. */
   readonly erases: boolean;
+  readonly once: boolean;
   readonly logger: Logger;
 }
 
@@ -30,11 +31,12 @@ export function oldestNeeded(backups: readonly Backup[], keepMs: number, now: Mo
 /** Returns the retention to store, and throws if it would become shorter by accident. A new archive has no `backups`. */
 export function chooseRetention(
   directory: string,
-  { deleteOlder, erases, keepMs, logger }: RetentionSettings,
+  { deleteOlder, erases, keepMs, logger, once }: RetentionSettings,
   storedMs: number | undefined,
   backups: readonly Backup[] | undefined,
 ): number | undefined {
-  const wantedMs = erases ? undefined : keepMs;
+  // A new archive has no history, so its erasure needs no confirmation.
+  const wantedMs = erases || (once && keepMs === 0 && backups === undefined) ? undefined : keepMs;
   if (wantedMs === 0 && storedMs !== 0 && !deleteOlder)
     throw new InvalidArgumentError(
       `a retention of 0 is not unlimited, and would delete all history of the archive ${directory}; pass a long --keep (keepMs), or confirm with --delete-older (deleteOlder)`,
