@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandRejectedError, structuredCodec, TimeoutError, UnknownOutcomeError } from '@raft/core';
 import type { CallOptions } from '@raft/core';
+import { toTypedJson } from '@raft/service/internal';
 import { describe, expect, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { callWithLines } from '../src/commands/call-lines.js';
@@ -71,6 +72,11 @@ test('ends a batch before it exceeds 1 MiB, and sends a larger line alone', asyn
   expect(batches.map(({ length }) => length)).toEqual([3, 1, 1, 1]);
 });
 
+test('an exported row with its own $types field comes back unchanged', async () => {
+  const item = { key: 'k', row: { $types: { '/at': 'Date' }, at: 'soon' } };
+  expect(await run(toTypedJson(item))).toEqual({ batches: [[item]], error: undefined });
+});
+
 describe('an invalid line', () => {
   const typed = (value: string, types: string): string => `{"v":${value},"$types":${types}}`;
   test.each([
@@ -83,6 +89,7 @@ describe('an invalid line', () => {
     ['{},', 'expected nothing after the value'],
     ['['.repeat(300), 'is nested more than'],
     [`[${typed('1', '{"/v":"Date"}')}]`, 'not a valid Date'],
+    [`{"items":[${typed('1', '{}')}]}`, 'has "$types" below its top level'],
     [typed('1', '[]'), 'has "$types" that is not an object'],
     [typed('1', '{"/w":"Date"}'), 'does not exist'],
     [typed('{}', '{"/v/__proto__/x":"undefined"}'), 'does not exist'],

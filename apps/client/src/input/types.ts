@@ -37,7 +37,14 @@ export function restoreTypes(value: unknown): unknown {
 }
 
 function restoreFields(value: unknown): unknown {
-  if (!isObject(value) || !Object.hasOwn(value, '$types')) return value;
+  if (!isObject(value)) return value;
+  if (!Object.hasOwn(value, '$types')) {
+    if (!hasTypes(value)) return value;
+    // It may be an exported line that the caller has wrapped, and whose values would silently stay JSON.
+    throw new InputError(
+      'has "$types" below its top level, where no types are restored; pass that object itself, or if it is your own data, add "$types":{} at the top level',
+    );
+  }
   const types = value['$types'];
   delete value['$types'];
   if (!isObject(types) || Array.isArray(types))
@@ -46,6 +53,9 @@ function restoreFields(value: unknown): unknown {
   for (const path of Object.keys(types).sort((a, b) => b.length - a.length)) restore(value, path, types[path]);
   return value;
 }
+
+const hasTypes = (value: unknown): boolean =>
+  isObject(value) && (Object.hasOwn(value, '$types') || Object.values(value).some(hasTypes));
 
 function restore(root: Holder, path: string, type: unknown): void {
   const invalid = (problem: string): InputError => new InputError(`has "$types" for ${excerpt(path)}, ${problem}`);

@@ -69,6 +69,12 @@ test('a logged command is rejected after as many rechecks as in every release', 
   expect(await read((db) => db.a.count())).toBe(1);
 });
 
+test('a logged command whose result is rejected changes nothing', async () => {
+  await start({ replicate: 'commands' });
+  await expect(write((db) => (db.a.get('x').n++, () => {}))).rejects.toThrow('the result of run is a function');
+  expect(await read((db) => db.a.get('x'))).toEqual({ n: 1 });
+});
+
 test('no code can reach a stored row', async () => {
   const constant = { n: 5, list: [0] };
   const greedy = (row: Row) => (row.list?.pop(), undefined);

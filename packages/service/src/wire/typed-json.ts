@@ -22,11 +22,14 @@ export function toTypedJson(envelope: object, maxLength: number): string | undef
 export function toTypedJson(envelope: object, maxLength = Infinity): string | undefined {
   const types: [pointer: string, type: string][] = [];
   let length = 0;
+  /** Without an outer `$types`, `raft-client call` would take the application's field for a misplaced one. */
+  let hasOwnField = false;
   /** The objects that are being printed, from the outermost one. */
   const holders: { readonly object: unknown; readonly pointer: string }[] = [];
   const text = JSON.stringify(envelope, function (this: Record<string, unknown>, key: string, each: unknown) {
     while (holders.length > 0 && holders.at(-1)!.object !== this) holders.pop();
     const original = this[key];
+    hasOwnField ||= key === '$types' && !('$types' in envelope);
     const type = original === undefined && !(key in this) ? 'hole' : typeOf(original);
     const plain = plainOf(original, each);
     const isHolder = typeof plain === 'object' && plain !== null;
@@ -37,7 +40,9 @@ export function toTypedJson(envelope: object, maxLength = Infinity): string | un
     return plain;
   });
   if (length > maxLength) return undefined;
-  return types.length === 0 ? text : `${text.slice(0, -1)},"$types":${JSON.stringify(Object.fromEntries(types))}}`;
+  return types.length === 0 && !hasOwnField
+    ? text
+    : `${text.slice(0, -1)},"$types":${JSON.stringify(Object.fromEntries(types))}}`;
 }
 
 const escapeStep = (key: string): string => key.replaceAll('~', '~0').replaceAll('/', '~1');

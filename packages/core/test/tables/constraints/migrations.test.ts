@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { defineObjects, table } from '../../../src/index.js';
+import { defineObjects, defineStateMachine, table } from '../../../src/index.js';
 import { rows, startRows } from '../rows/support.js';
 import { script } from '../support.js';
 import type { Db, Row } from '../support.js';
@@ -30,6 +30,19 @@ test('the results of split are checked', async () => {
   for (const key of ['p', 'q']) await t.run(t.node('1').propose(['put', key, 'same@x']));
   const split = (old: Row) => ({ a: old });
   await expect(t.restart('1', v2({ previous: objects, split }))).rejects.toThrow('unique index byEmail');
+});
+
+test('a split that adds an unknown property to its input is refused', async () => {
+  const single = defineStateMachine({
+    version: 1,
+    initial: { p: { email: '' } },
+    commands: { touch() {} },
+    queries: {},
+  });
+  const t = await startRows(single, ['1']);
+  await t.run(t.node('1').propose(['touch']));
+  const split = (old: Row) => ((old.p.emial = ''), { a: Object.entries(old) });
+  await expect(t.restart('1', v2({ previous: single, split }))).rejects.toThrow('a["p"]: emial');
 });
 
 test('a version keeps the invalid rows and duplicates of a table that it does not convert', async () => {

@@ -126,11 +126,13 @@ test('a message keeps its own words and limits', async () => {
   expect(message).toBe('invalid row a["x"]: n: Too small: expected number to be >0');
 });
 
-test('a message keeps the options of an enum, even if another field holds one', async () => {
-  const t = await startRows(release(z.object({ state: z.enum(['open', 'paid']), was: z.string() })), ['1']);
-  expect((await violationOf(t.propose('1', set('x', { state: 'lost', was: 'paid' })))).message).toContain(
-    '"open"|"paid"',
+test('a value of another field is hidden too, even if the issue expects it', async () => {
+  const schema = type({ pw: 'string', again: 'string' }).narrow(
+    (row, ctx) => row.pw === row.again || ctx.mustBe(row.pw),
   );
+  const t = await startRows(release(schema), ['1']);
+  const { message } = await violationOf(t.propose('1', set('x', { pw: 'hunter2', again: 'hunter3' })));
+  expect(message).toBe('invalid row a["x"]: must be …');
 });
 
 test('an invalid row is reported as such if a lookup finds it first', async () => {

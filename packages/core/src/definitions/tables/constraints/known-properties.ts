@@ -18,7 +18,8 @@ export class KnownProperties {
   readonly #ignoresPaths: boolean;
   #objects: object[] | undefined;
   #children: Map<Step, KnownProperties> | undefined;
-  /** By property name. */
+  /** The values of each property, and their encodings. */
+  #properties: Map<string, unknown[]> | undefined;
   #values: Map<string, Set<string | undefined>> | undefined;
 
   private constructor(rows: RowFormat, find: () => readonly unknown[], ignoresPaths: boolean) {
@@ -58,8 +59,12 @@ export class KnownProperties {
   }
 
   #read(name: string): unknown[] {
-    const holders = this.#found.filter((each) => !isList(each) && !isBytes(each) && Object.hasOwn(each, name));
-    return holders.map((each) => each[name as never]);
+    if (this.#properties === undefined) {
+      this.#properties = new Map();
+      for (const holder of this.#found.filter((each) => !isList(each) && !isBytes(each)))
+        for (const [key, value] of Object.entries(holder)) this.#properties.getOrInsert(key, []).push(value);
+    }
+    return this.#properties.get(name) ?? [];
   }
 
   /** Comparing the values of all elements pairwise would be quadratic. An old state may have a value that no row can hold. */

@@ -17,7 +17,7 @@ const WORD = /[a-z\d]/i;
 export function redact(issue: SchemaIssue, path: readonly string[], row: object): string | undefined {
   let { message } = issue;
   // valibot, zod 3 and arktype report what they quote. It may differ from the row's value, as after `trim`.
-  const { actual, expected, received, values } = issue as unknown as Record<string, unknown>;
+  const { actual, received } = issue as { actual?: unknown; received?: unknown };
   if (!isMissing(path, row))
     for (const text of [received, actual]) if (typeof text === 'string' && text !== '') message = hide(message, text);
   if (message.length > MAX_MESSAGE_LENGTH) return undefined;
@@ -26,8 +26,6 @@ export function redact(issue: SchemaIssue, path: readonly string[], row: object)
   for (const object of withContents([row]))
     for (const text of childrenOf(object).flatMap(textsOf))
       if (text.length >= MIN_VALUE_LENGTH && message.includes(text)) quoted.add(text);
-  // These are the schema's own words, even if a field happens to hold one.
-  for (const word of [expected, values].flat()) quoted.delete(word as string);
   return [...quoted].toSorted((a, b) => b.length - a.length).reduce(hide, message);
 }
 
