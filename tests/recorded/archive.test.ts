@@ -96,7 +96,7 @@ describe.each(archives)('the archive of %s', (_source, recording) => {
     ]);
   });
 
-  test('loses nothing until it gets a retention, and refuses one that is shorter than its own', async () => {
+  test('loses nothing until it gets a retention, and does not take one that is shorter than its history', async () => {
     const directory = unpacked(recording.archive);
     const client = await start(unpacked(recording.data));
     vi.useFakeTimers({ toFake: ['Date'], now: events.at(-1)!.time + 30 * DAY_MS, shouldAdvanceTime: true });
@@ -105,7 +105,8 @@ describe.each(archives)('the archive of %s', (_source, recording) => {
     await client.propose(['reprice', 'a', 300]);
     await archive(client, directory, { once: true, logger });
     expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('--keep'), { event: 'archive_retention' });
-    await expect(archive(client, directory, { once: true, keepMs: 7 * DAY_MS })).rejects.toThrow('cannot shorten');
+    await archive(client, directory, { once: true, keepMs: 7 * DAY_MS, logger });
+    expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('cannot shorten'), expect.anything());
     await archive(client, directory, { once: true, keepMs: 90 * DAY_MS });
     expect((await archiveStatus(directory)).keepMs).toBe(90 * DAY_MS);
     expect((await collect(readChanges(directory, { since: 0 }))).slice(0, events.length)).toEqual(events);

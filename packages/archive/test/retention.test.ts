@@ -79,10 +79,11 @@ describe('the retention', () => {
     [[60, 20], 90, true],
   ])('is unknown, with backups that are %j days old, and may become %d days: %s', (ages, days, isAccepted) => {
     const backups = ages.map((age) => Date.now() - age * DAY_MS).map((time) => ({ time, savedAt: time }) as Backup);
-    const settings = { keepMs: days * DAY_MS, deleteOlder: false, erases: false, once: true, logger() {} };
-    const choose = (): unknown => chooseRetention('archive', settings, undefined, backups);
-    if (isAccepted) expect(choose()).toBe(settings.keepMs);
-    else expect(choose).toThrow('cannot shorten');
+    const levels: string[] = [];
+    const logger = (level: string): void => void levels.push(level);
+    const settings = { keepMs: days * DAY_MS, deleteOlder: false, erases: false, once: true, logger };
+    const stored = chooseRetention('archive', settings, undefined, backups);
+    expect([stored, levels]).toEqual(isAccepted ? [settings.keepMs, ['info']] : [undefined, ['warn']]);
   });
 
   test('reveals the loss of the oldest files, until they would have expired', async () => {

@@ -33,7 +33,7 @@ const withSize = (collection: { size: number }, items: unknown[]): unknown =>
  * may have such objects as its elements. Throws {@link InputError}.
  */
 export function restoreTypes(value: unknown): unknown {
-  return Array.isArray(value) ? value.map(restoreFields) : restoreFields(value);
+  return Array.isArray(value) ? value.map(restoreTypes) : restoreFields(value);
 }
 
 function restoreFields(value: unknown): unknown {

@@ -52,9 +52,11 @@ export function chooseRetention(
   const isShorter = storedMs === undefined ? keepsMoreThan(backups, wantedMs) : wantedMs < storedMs;
   if (isShorter && !deleteOlder) {
     const loss = lossOf(backups, wantedMs, { time: Date.now(), savedAt: Date.now() }) ?? 'nothing yet';
-    throw new InvalidArgumentError(
-      `cannot shorten ${change}, which would delete ${loss}; pass a longer --keep (keepMs), or confirm with --delete-older (deleteOlder)`,
-    );
+    const problem = `cannot shorten ${change}, which would delete ${loss}; pass a longer --keep (keepMs), or confirm with --delete-older (deleteOlder)`;
+    if (storedMs !== undefined) throw new InvalidArgumentError(problem);
+    // These may be the options with which the archive has always run, and a stopped archiver would cause a gap.
+    logger('warn', `${problem}; until then, the archive keeps everything`, { event: 'archive_retention' });
+    return undefined;
   }
   logger('info', `changing ${change}`, { event: 'archive_retention' });
   return wantedMs;
