@@ -131,6 +131,20 @@ test('the index function of logged commands sees no lazy field', async () => {
   expect(await read((db) => db.a.count({ index: 'n', match: [1] }))).toBe(2);
 });
 
+test.each([{}, { codec: structuredCodec() }])('a long array with other properties is refused: %#', async (own) => {
+  await start(own);
+  const long = () => times(2000, (n) => n);
+  const withHole = Object.assign(long(), { extra: 1 });
+  Reflect.deleteProperty(withHole, 5);
+  for (const array of [Object.assign(long(), { extra: 1 }), Object.assign(long(), { [Symbol('s')]: 1 }), withHole])
+    await expect(read(() => array)).rejects.toThrow('the result of run');
+  // Only a query's result leaves out a property that is not enumerable.
+  const hidden = Object.defineProperty(long(), 'hidden', { value: 1 });
+  expect(await read(() => hidden)).toEqual(long());
+  await expect(write(() => hidden)).rejects.toThrow('an array with other properties');
+  await expect(write((db) => void db.b.set('k', { hidden }))).rejects.toThrow('an array with other properties');
+});
+
 test('a custom codec that loses a value rejects the command', async () => {
   const encode = (value: unknown) => Buffer.from(JSON.stringify(value));
   await start({ codec: { encode, decode: (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) } });
