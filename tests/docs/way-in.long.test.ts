@@ -40,6 +40,8 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
     .map((block) => ({ ...block, text: block.text.replaceAll(/:70[12](\d)/g, (_, id) => `:${base + Number(id)}`) }));
   // The flag fails if two pages use the same file name.
   for (const { file, text } of blocks) if (file) await writeFile(join(cwd, file), text, { flag: 'wx' });
+  const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
+  await shell(cwd, `npm install zod@${devDependencies['zod']}`);
   for (const { file, text } of blocks.filter(({ runs }) => runs)) {
     const promised = [...text.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
     expect(await shell(cwd, `node ${file}`)).toBe(promised.join(''));
@@ -47,8 +49,7 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
 
   const start = (...args: string[]): RunningProgram => stopAfterTest(launch(process.execPath, args, { cwd }));
 
-  const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
-  const tools = ['vitest', 'typescript', '@types/node', 'zod'].map((name) => `${name}@${devDependencies[name]}`);
+  const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
   await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
   await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 
