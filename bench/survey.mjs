@@ -62,7 +62,7 @@ export async function run({ build = root, groups: selected, only, rounds, second
   return {
     results: results.map(rowOf),
     tables: tables.filter((rows) => rows.length > 0),
-    notes: ['Times are microseconds of CPU time. The worst ratios are those of the large inputs.'],
+    notes: ['Times are microseconds of CPU time. The list of worst ratios covers only the large inputs.'],
     failures,
   };
 }

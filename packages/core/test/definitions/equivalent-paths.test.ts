@@ -71,7 +71,7 @@ describe.each([
   const markedText = (value: unknown) =>
     new Marker('it', structured ? 'initial' : 'call', structured).stringify(value)!;
 
-  test('a text or a copy equals that of Marker, and so does an error', async () => {
+  test('the fast paths give the same texts, copies and errors as Marker', async () => {
     const paths = new Set<string>();
     const property = fc.property(values, (value) => {
       const expected = outcomeOf(() => markedText(value));
