@@ -147,6 +147,34 @@ test.each([single, objects])(
   },
 );
 
+test.each([single, tables])(
+  'a record that arrives after the rehearsal is not reported as a conflict (%#)',
+  async (define) => {
+    const previous = define({ version: 1, ...commands });
+    const next = define({ version: 2, previous });
+    const t = await startTickets(previous);
+    await t.propose('1', 'add', 'key');
+    await t.deploy(next, ['1', '2']);
+    await t.restart('1', next, { priority: 9 });
+    await t.clock.until(() => t.leader() === '1', 'member 1 leads');
+    let reportsAt = Infinity;
+    function delayRecord(message: Message): Message {
+      if ('admin' in message && message.admin?.includes('"kind":"result"'))
+        reportsAt = Math.min(reportsAt, t.clock.now() + 100);
+      return 'commandNames' in message && t.clock.now() < reportsAt ? { ...message, commandNames: undefined } : message;
+    }
+    await t.restart('3', next, {
+      beforeStart() {
+        const inner = t.cluster.transport('3');
+        const send = inner.send.bind(inner);
+        inner.send = (group, messages) => send(group, messages.map(delayRecord));
+      },
+    });
+    await t.clock.until(() => t.versions().every((each) => each === 2), 'the cluster switches');
+    expect([Number.isFinite(reportsAt), t.errors()]).toEqual([true, []]);
+  },
+);
+
 describe('next to the previous release, which records no modes', () => {
   function ofPreviousRelease(release: Release): Release {
     return () => {

@@ -129,10 +129,11 @@ export async function startTickets(
   async function restart(
     id: string,
     next: Release,
-    { isWiped = false, ...own }: Partial<Options> & { isWiped?: boolean } = {},
+    { isWiped = false, beforeStart, ...own }: Partial<Options> & { isWiped?: boolean; beforeStart?: () => void } = {},
   ) {
     await run(node(id).stop());
     const member = await cluster.recreate(id, { ...options(id, clock, next), ...own }, isWiped ? storage() : undefined);
+    beforeStart?.();
     await run(member.node.start());
   }
   for (const id of ids) {
