@@ -1,16 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { read, repositoryFiles } from './files.js';
-import { logCalls } from './log-calls.js';
+import { logCalls, loggingSources } from './log-calls.js';
 
-const sources = repositoryFiles()
-  .filter((path) => /^(packages\/(?!testkit)[^/]+|apps\/server)\/src\/.*\.ts$/.test(path))
-  .map((path) => ({ path, text: read(path) }))
-  .filter(({ text }) => /\b(log|logger|warn)\b/i.test(text));
-const calls = sources.flatMap(({ path, text }) => logCalls(path, text));
-
-/** An entry is a list item that starts with one or more event names and a colon. */
-const eventsIn = (path: string): string[] =>
-  [...read(path).matchAll(/^- ((?:`[a-z_]+`(?:, )?)+):/gm)].flatMap(([, names]) => names!.match(/\w+/g)!).sort();
+const calls = loggingSources().flatMap(({ path, text }) => logCalls(path, text));
 
 describe('log calls', () => {
   it('give every warning and error an event name, and pass the error that they quote', () => {
@@ -18,19 +9,7 @@ describe('log calls', () => {
     expect(calls.filter(({ problem }) => problem !== undefined)).toEqual([]);
   });
 
-  // `joinCluster` raises `new_cluster` from info to a warning.
-  const serious = new Set(['new_cluster', ...calls.flatMap(({ event, isSerious }) => (isSerious && event) || [])]);
-
-  it('use exactly the warning and error events of the troubleshooting page', () => {
-    expect(eventsIn('docs/operations/troubleshooting.md')).toEqual([...serious].sort());
-  });
-
-  it('use exactly the other events of the logging page', () => {
-    const others = new Set(calls.flatMap(({ event }) => (event === undefined || serious.has(event) ? [] : event)));
-    expect(eventsIn('docs/reference/log-events.md')).toEqual([...others].sort());
-  });
-
-  // A new helper would hide its events from the tests above. Teach `logCalls` to find its callers, then add it here.
+  // A new helper would hide its events from docs/reference/log-events.md. Teach `logCalls` to find its callers, then add it here.
   it('take the event name from a caller only in known helpers', () => {
     const helpers = calls.filter(({ event, isSerious }) => isSerious && event === undefined);
     expect([...new Set(helpers.map(({ place }) => place.replace(/:\d+$/, '')))].sort()).toEqual([

@@ -1,14 +1,25 @@
 import { parseSync } from 'oxc-parser';
+import { read, repositoryFiles } from './files.js';
 import { type SyntaxNode, visit } from './sources.js';
 
 export interface LogCall {
   /** `path:line` */
   readonly place: string;
   readonly event: string | undefined;
+  /** The levels that the call can use, or `warn` if its caller chooses the level. */
+  readonly levels: readonly string[];
   /** Whether the level can be `warn` or `error`. */
   readonly isSerious: boolean;
   /** Why the call is not a complete warning or error. */
   readonly problem: 'no event' | 'no error field' | undefined;
+}
+
+/** Returns the product's source files that may contain a log call. */
+export function loggingSources(): { path: string; text: string }[] {
+  return repositoryFiles()
+    .filter((path) => /^(packages\/(?!testkit)[^/]+|apps\/(server|client))\/src\/.*\.ts$/.test(path))
+    .map((path) => ({ path, text: read(path) }))
+    .filter(({ text }) => /\b(log|logger|warn)\b/i.test(text));
 }
 
 /** Finds the calls of `logger(level, message, fields)` and of its wrappers, which are all named `log`, and of two helpers. */
@@ -26,7 +37,7 @@ export function logCalls(path: string, text: string): LogCall[] {
       callee === 'errorReporter' ? args[3] : /(?<!flag)\.warn$/.test(callee) && args.length === 2 && args[0];
     if (typeof named === 'string') {
       const event = /^'(\w+)'$/.exec(named)?.[1];
-      calls.push({ place: place(), event, isSerious: true, problem: event ? undefined : 'no event' });
+      calls.push({ place: place(), event, levels: ['warn'], isSerious: true, problem: event ? undefined : 'no event' });
     }
     if (!/(^|[.#])(log|logger)$|^guardLogger\(/.test(callee)) return;
     const at = args.findIndex((arg) => /^(level|at)$|'(debug|info|warn|error)'/.test(arg));
@@ -37,12 +48,13 @@ export function logCalls(path: string, text: string): LogCall[] {
     const isWrapper = !last.startsWith('{') || rest.length > 2;
     const event = (isWrapper ? /^'(\w+)',/.exec(rest.join()) : /\bevent: '(\w+)'/.exec(last))?.[1];
     const isForwarded = /\bfields\b|\{ event[ ,]/.test(last);
-    const levels = level === 'level' ? /const level = (.*);/.exec(text)?.[1] : level;
-    const isSerious = levels === undefined || levels === 'at' || /'(warn|error)'/.test(levels);
+    const expression = level === 'level' ? /const level = (.*);/.exec(text)?.[1] : level;
+    const levels = expression?.match(/(?<=')(debug|info|warn|error)(?=')/g) ?? ['warn'];
+    const isSerious = levels.includes('warn') || levels.includes('error');
     const quotesError = /\berror\.message|\(error\)/.test(rest.join());
     const hasError = /^error$|[{,]\s+error\b/.test(last);
     const problem = event === undefined ? 'no event' : quotesError && !hasError ? 'no error field' : undefined;
-    calls.push({ place: place(), event, isSerious, problem: isSerious && !isForwarded ? problem : undefined });
+    calls.push({ place: place(), event, levels, isSerious, problem: isSerious && !isForwarded ? problem : undefined });
   });
   return calls;
 }

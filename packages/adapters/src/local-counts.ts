@@ -26,6 +26,10 @@ export class LocalCounts {
     const now = Date.now();
     if (now - this.#warnedAt >= warningIntervalMs) {
       this.#warnedAt = now;
+      /**
+       * @event rate_limit_local During an outage, the rate limiter [counts per
+       * instance](docs/coordination/web-applications.md#during-an-outage).
+       */
       this.#logger('warn', `the rate limiter is counting per instance: ${error.message}`, {
         event: 'rate_limit_local',
         error,

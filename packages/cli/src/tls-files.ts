@@ -165,6 +165,10 @@ export class TlsFiles implements MutualTls {
       // Keep retrying, because the passage of time or a chmod can make the same files usable.
       this.#pollsToSkip = retryPolls - 1;
       const reason = error instanceof Error ? error.message : String(error);
+      /**
+       * @event tls_reload_failed The new TLS files are invalid, so the previous certificates remain in use. Fix the
+       * files before you restart.
+       */
       if (reason !== this.#failure)
         logger('error', `cannot reload TLS certificates, keeping the previous ones: ${reason}`, {
           event: 'tls_reload_failed',
@@ -184,6 +188,10 @@ export class TlsFiles implements MutualTls {
     this.#rejection = rejection;
     logger('info', 'reloaded TLS certificates for new connections', { until: new Date(this.expiresAt).toISOString() });
     const risk = this.#describeRejection();
+    /**
+     * @event tls_risk Peers may reject the certificate, or the CA file trusts a public CA. See
+     * [certificates](docs/operations/security.md#certificates).
+     */
     if (risk !== undefined) logger('warn', risk, { event: 'tls_risk' });
   }
 

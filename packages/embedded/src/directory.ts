@@ -23,6 +23,10 @@ export function expandDirectory(literal: string, logger: Logger): string {
     );
   }
   const message = `directory resolves to ${expanded}, but the data is in ${resolve(literal)}, which is used instead; stop this instance and move the data`;
+  /**
+   * @event literal_directory The data is in a directory named `~`. Stop the instance, and move the data to the path in
+   * the message.
+   */
   logger('warn', message, { event: 'literal_directory' });
   return literal;
 }

@@ -28,6 +28,10 @@ export function warnOfWaitingToJoin({ members, tls, clusterTokens }: ResolvedOpt
     program: 'raft-client',
     args: ['members', 'add', `${members.id}=${members.advertise}`],
   };
+  /**
+   * @event waiting_to_join The instance has `join: true`, and is not a member yet. Add it with the command in the
+   * message.
+   */
   logger('warn', describeSuggestion(suggestion), { event: 'waiting_to_join', suggestion });
 }
 
@@ -49,6 +53,7 @@ export function warnOfIgnoredOptions(
   { members, logger }: ResolvedOptions,
   clusterId: string,
 ): void {
+  /** @event option_ignored An option of `joinCluster` has no effect in this configuration. The message says why. */
   const warn = (names: readonly string[], reason: string): void =>
     logger('warn', `ignoring ${names.join(', ')}: ${reason}`, { event: 'option_ignored', names });
   if (options.maxBlockedMs !== undefined && options.thread !== true) warn(['maxBlockedMs'], 'thread is not true');

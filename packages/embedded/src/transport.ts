@@ -31,6 +31,10 @@ export function createTransport(
     if (givenId !== undefined || process.env['NODE_ENV'] === 'production') {
       const message =
         'peers is not set (nor is discover), so jobs and locks are not coordinated with any other instance';
+      /**
+       * @event single_node Neither `peers` nor `discover` is set, so every instance runs every job. Logged only with an
+       * `id` or `NODE_ENV=production`.
+       */
       logger('warn', message, { event: 'single_node' });
     }
     return noNetwork;

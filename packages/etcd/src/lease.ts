@@ -41,6 +41,10 @@ export function leaseMethods(context: EtcdContext): Method[] {
       'the log of this cluster did not start from the clock, so if all members lose their data, etcd clients may see ' +
       'their lease IDs and revisions reused; bootstrap the next cluster with raft-server, or with ' +
       'bootstrapFromClock on every node';
+    /**
+     * @event etcd_ids_reusable A later cluster could reuse lease IDs. [Restart etcd
+     * clients](docs/coordination/etcd-clients.md#after-a-loss-of-data) if you replace this one.
+     */
     context.service.logger('warn', message, { event: 'etcd_ids_reusable' });
   }
 

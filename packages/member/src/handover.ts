@@ -27,6 +27,7 @@ export class Handover {
     this.#node = node;
     this.#autopilot = autopilot;
     this.#transferMs = Math.min(2 * electionTimeoutMs, maxTransferMs);
+    /** @event transfer_failed A stopping leader could not transfer leadership. */
     // This is expected when all members stop together. Any that remain elect a leader.
     this.#onFailure = (error) => logger('info', 'leadership transfer failed', { event: 'transfer_failed', error });
   }

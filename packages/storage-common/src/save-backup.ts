@@ -49,6 +49,10 @@ export async function saveBackup(
     const keptFile = await keepOtherBackup(file, info);
     if (keptFile !== undefined) {
       const message = `renamed the previous ${file} to ${keptFile}, because it is not an earlier backup of this cluster (${info.clusterUuid}, index ${info.index}); if the cluster has lost its data, restore that file`;
+      /**
+       * @event backup_kept The target file held a backup of another cluster or of a later state, and [was
+       * renamed](docs/operations/backups.md#take-a-backup). If the cluster has lost its data, restore that file.
+       */
       guardLogger(options?.logger)('warn', message, { event: 'backup_kept', path: keptFile });
     }
     await retryWhileBusy(() => rename(partial, file));

@@ -132,6 +132,10 @@ export class SetAside {
     }
     await this.#cleanUp();
     const staging = `${this.#path}.tmp`;
+    /**
+     * @event data_copying The node is [setting its data
+     * aside](docs/operations/healing.md#recover-data-that-was-set-aside).
+     */
     logger('info', `copying the data of cluster ${log.clusterUuid} before giving it up; other disk writes wait`, {
       event: 'data_copying',
     });
@@ -143,6 +147,10 @@ export class SetAside {
       if (!(error instanceof StorageError)) throw error;
       const problem = `cannot set aside the data of cluster ${log.clusterUuid}: ${error.message}`;
       if (error.code !== 'RAFT_STORAGE_CORRUPT') throw new StorageError(error.code, problem, { cause: error });
+      /**
+       * @event data_not_set_aside The instance gave up its data without a copy. A warning means that it kept a more
+       * valuable earlier copy in `path` instead. An error means that the data was corrupt.
+       */
       // No retry could succeed, so the instance would never join.
       logger('error', `${problem}; continuing without a copy`, { event: 'data_not_set_aside', error });
     }
@@ -182,6 +190,10 @@ export class SetAside {
       `this instance is giving up its data for another cluster, and has kept a copy in ${path}. To recover it, ` +
       `move it to a new path DIR, run \`raft-server storage recover --data DIR --new-cluster-id ${clusterId} --apply\`, ` +
       `and start one instance on DIR with the cluster id ${clusterId} and without ephemeral`;
+    /**
+     * @event data_set_aside The instance gave up its scratch data for another cluster. If writes are missing, [recover
+     * the copy](docs/operations/healing.md#recover-data-that-was-set-aside).
+     */
     this.#options.logger('warn', message, { event: 'data_set_aside', path });
   }
 }

@@ -122,6 +122,12 @@ class FileStorage implements Storage {
     if (this.#open)
       throw new StorageError('RAFT_STORAGE_IN_USE', `the storage in ${directory} is already open; close it first`);
     await withContext(`create ${directory}`, () => this.#fileSystem.makeDirectory(directory));
+    /**
+     * @event storage_degraded The storage backend lacks a [file system feature or
+     * permission](docs/library/storage-backends.md#suitable-volumes), an I/O thread, a [working
+     * lock](docs/library/storage-backends.md#the-data-directory) or a marker file, and continues without it. The
+     * message says which.
+     */
     const warn = (message: string, error?: Error): void =>
       this.#logger('warn', message, { event: 'storage_degraded', ...(error && { error }) });
     const release = await withContext(`lock ${directory}`, () => this.#fileSystem.lock(directory, warn));
@@ -147,6 +153,10 @@ class FileStorage implements Storage {
     const { identity, frameKey } = superblock;
     const fileSystem = this.#fileSystem;
     const salt = saltOf(frameKey);
+    /**
+     * @event storage_failed An I/O error or corruption stopped the storage backend. Check the disk and restart, or
+     * [replace it](docs/operations/membership.md#replace-a-lost-disk).
+     */
     const failure = new FailStop((error) => this.#logger('error', error.message, { event: 'storage_failed', error }));
     const latest = await findLatestSnapshot(fileSystem, directory, names, superblock, leftovers);
     const ids = idsOf(names, 'log');
@@ -197,6 +207,10 @@ class FileStorage implements Storage {
       writing: undefined,
       background: Promise.resolve(),
     };
+    /**
+     * @event storage_check_failed A background check of the storage backend failed. Check the directory's permissions,
+     * virus scanners and the disk.
+     */
     open.watch = await fileSystem.watch?.({
       directory,
       files: () => requiredFiles(writer, open.snapshot),

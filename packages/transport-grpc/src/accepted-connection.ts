@@ -257,6 +257,10 @@ export class AcceptedConnection {
     const unread = open.stream.writableLength;
     if (unread > 0) {
       const reason = `it ended with ${unread} bytes of unread responses`;
+      /**
+       * @event stream_reset A gRPC stream was reset, because the other side broke the protocol, stopped reading or
+       * exceeded a [limit](docs/reference/limits.md#connections).
+       */
       this.#context.log('socket', 10, 'warn', `reset a stream from ${this.#name}: ${reason}`, {
         event: 'stream_reset',
       });

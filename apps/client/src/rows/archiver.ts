@@ -18,6 +18,7 @@ export async function runArchiver(
   const logger = logTo(stderr, output);
   const { once = false } = options;
   const signal = interrupted?.();
+  /** @event archive_started The [archiver](docs/operations/archive.md#run-the-archiver) has started. */
   logger('info', `archiving to ${directory}`, { event: 'archive_started' });
   try {
     await archive(client, directory, { ...options, logger, signal });
@@ -26,6 +27,7 @@ export async function runArchiver(
   }
   // A script takes exit code 0 of `--once` to mean that the archive is complete.
   if (once && signal?.aborted === true) throw new AbortedError('interrupted before the archive had caught up');
+  /** @event archive_stopped The archiver was stopped, or has caught up with `--once`. */
   logger('info', once ? 'the archive has caught up' : 'stopped', { event: 'archive_stopped' });
   return noOutput;
 }

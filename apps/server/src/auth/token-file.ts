@@ -42,6 +42,7 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
     try {
       const tokens = load();
       version = found;
+      /** @event tokens_empty The token file is empty, so all clients are rejected. */
       if (tokens > 0) logger('info', `reloaded ${path}`, { tokens });
       else
         logger('warn', `${source} no longer contains any tokens: all clients will be rejected`, {
@@ -51,6 +52,10 @@ export async function openTokenFile(path: string, logger: Logger): Promise<Token
       // Keep the old tokens, so that an invalid file does not lock everyone out. Retry on the next poll, because a fix
       // with chmod does not change the file's version.
       const reason = error instanceof Error ? error.message : String(error);
+      /**
+       * @event tokens_reload_failed The new token file is invalid, so the previous tokens remain in use. Fix the file
+       * before you restart.
+       */
       if (reason !== failure)
         logger('error', `${reason}; keeping the previous tokens`, { event: 'tokens_reload_failed', error });
       failure = reason;

@@ -95,6 +95,7 @@ export function logClientLimit({ maxClients }: ConnectionLimits, logger: Logger)
   const { limit, clients } = openFileBudget();
   const wanted = maxClients ?? defaultMaxClients;
   if (clients >= wanted) return;
+  /** @event open_file_limit The open file limit allows fewer clients than configured. Raise `ulimit -n`. */
   logger(
     maxClients === undefined ? 'info' : 'warn',
     `the open file limit of ${limit} allows at most ${clients} clients instead of ${wanted}; raise it with ulimit -n or LimitNOFILE`,

@@ -34,6 +34,7 @@ export function logStartup(
     const now = performance.now();
     if (reason === undefined) {
       upOnce();
+      /** @event ready The server serves reads. */
       return logger('info', 'ready: serving reads', { event: 'ready', afterMs: Math.round(now - start) });
     }
     const { appliedIndex, commitIndex, leaderId, membership, autopilot } = node.status();
@@ -45,6 +46,7 @@ export function logStartup(
     else if (now >= busyAt + leaderlessMs) upOnce('a leader');
     if (isReplaying && now >= loggedAt + progressIntervalMs) {
       loggedAt = now;
+      /** @event replaying The server is not ready yet, because it is replaying its log. */
       logger('info', `not ready yet: applied the log up to index ${appliedIndex} of ${commitIndex}`, {
         event: 'replaying',
         appliedIndex,

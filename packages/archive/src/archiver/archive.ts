@@ -118,6 +118,10 @@ async function run(
 
 async function lock(directory: string, logger: Logger): Promise<() => Promise<void>> {
   try {
+    /**
+     * @event archive_lock The archive's directory has only a [weak
+     * lock](docs/library/storage-backends.md#the-data-directory). Make sure that only one archiver uses it.
+     */
     return await lockDirectory(directory, (message) => logger('warn', message, { event: 'archive_lock' }));
   } catch (cause) {
     if ((cause as RaftError).code !== 'RAFT_STORAGE_IN_USE') throw cause;

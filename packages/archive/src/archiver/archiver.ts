@@ -120,6 +120,10 @@ export class Archiver {
     if (at === 'gap') {
       const { index } = writer.end!.start;
       const message = `the archive has a gap: the cluster has compacted the entries after index ${index}; to avoid that, keep the archiver running, or raise retainedEntries and retainedBytes`;
+      /**
+       * @event archive_gap Every member has compacted entries that the archive lacks, so it has a
+       * [gap](docs/operations/archive.md#guarantees-and-limits).
+       */
       this.#settings.logger('warn', message, { event: 'archive_gap', index });
       await writer.skipTo(page, false);
     } else if (at !== 'end') {
@@ -161,6 +165,7 @@ export class Archiver {
     const { directory, logger } = this.#settings;
     const [file, { index }] = [pathOf(directory, backup.number, 'backup'), backup];
     const retention = describeRetention(this.#writer.keepMs ?? Infinity);
+    /** @event archive_backup The archiver saved a backup. */
     logger('info', `saved ${file} at index ${index}; the retention is ${retention}`, {
       event: 'archive_backup',
       file,

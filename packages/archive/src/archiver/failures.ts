@@ -36,12 +36,17 @@ export class Failures {
   }
 
   logBehind(message: string, error: unknown): void {
+    /**
+     * @event archive_behind The archiver cannot read the log or take a backup, and keeps trying. Check the cluster
+     * before the delay causes a gap.
+     */
     this.#settings.logger('warn', `${message}: ${(error as Error).message}`, { event: 'archive_behind', error });
   }
 
   recovered(): void {
     if (this.#warnedAt === undefined) return;
     this.#warnedAt = undefined;
+    /** @event archive_caught_up The archiver has recovered after `archive_behind`. */
     this.#settings.logger('info', 'the archive has caught up', { event: 'archive_caught_up' });
   }
 }

@@ -42,6 +42,11 @@ export function chooseRetention(
       `a retention of 0 is not unlimited, and would delete all history of the archive ${directory}; pass a long --keep (keepMs), or confirm with --delete-older (deleteOlder)`,
     );
   if (backups === undefined) return wantedMs ?? DEFAULT_KEEP_MS;
+  /**
+   * @event archive_retention The archive has no [retention](docs/operations/archive.md#run-the-archiver), so nothing
+   * expires. Pass `--keep`, and `--delete-older` if the history is already longer. As `info`, it reports a changed
+   * retention.
+   */
   if (wantedMs === undefined && storedMs === undefined && !erases)
     logger('warn', `the archive ${directory} has no retention, so it grows until you pass --keep (keepMs)`, {
       event: 'archive_retention',

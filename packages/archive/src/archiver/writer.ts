@@ -104,6 +104,10 @@ export class ArchiveWriter {
     this.end = { clusterUuid, history, start: { index, time, mark } };
     this.#previous = { index, time, bytes };
     this.logBytes = await this.#bytesFrom(logs.filter((each) => each >= (backup?.number ?? Infinity)));
+    /**
+     * @event archive_corrupt A file of the archive is corrupt or missing, and the archiver continues without it. Check
+     * the disk and any cleanup job.
+     */
     if (isCorrupt)
       logger('warn', `${pathOf(directory, number, 'log')} is corrupt after index ${index}`, {
         event: 'archive_corrupt',
@@ -230,6 +234,10 @@ export class ArchiveWriter {
   async #expire(oldest: Backup | undefined): Promise<void> {
     const [directory, { logger }] = [this.#directory, this.#settings];
     if (oldest === undefined) return;
+    /**
+     * @event archive_expired The archiver deleted history that is older than the
+     * [retention](docs/operations/archive.md#run-the-archiver).
+     */
     if (oldest !== this.backups[0])
       logger('info', `deleting ${describeExpiry(this.backups, oldest)}`, { event: 'archive_expired' });
     // Backups go first, so that a crash leaves none without its log.

@@ -74,18 +74,36 @@ export class Incidents {
     effects.reverted?.forEach((member) => this.#reportReverted(member));
     if (founding !== undefined) {
       this.noLeaderReason = founding;
+      /**
+       * @event bootstrap_waiting An empty node is [waiting for the other
+       * `peers`](docs/operations/membership.md#empty-founders), without a time limit. Follow the advice in the message.
+       */
       this.#logger('warn', founding, { event: 'bootstrap_waiting', ...(suggestion && { suggestion }) });
     }
+    /**
+     * @event new_cluster {warn} The founding members formed an empty cluster. Unless this is the first start, the
+     * earlier data is lost: restore a backup, and [use permanent
+     * directories](docs/operations/deploying-an-application.md#switch-to-permanent-directories). `joinCluster` logs
+     * this as a warning with `NODE_ENV=production`.
+     */
     if (founded === true) this.#logger('info', 'formed a new cluster with no data', { event: 'new_cluster' });
     if (missingVotes !== undefined) this.#reportMissingVotes(missingVotes);
     if (demoted !== undefined) {
       const message = `demoted node ${demoted}: it is not responding, so this node continues as the only voter`;
+      /**
+       * @event only_voter One of two ephemeral voters stopped responding, so the leader continues alone. Start another
+       * instance.
+       */
       this.#logger('warn', message, { event: 'only_voter' });
     }
     // The autopilot knows whether another cluster is a problem, or a survivor that is about to join this one.
     if (!this.#isManaged()) for (const node of strangers) this.#reportForeignNode(node, raft.clusterUuid);
     for (const laggard of laggards) this.#reportLaggard(laggard);
     for (const id of wiped) {
+      /**
+       * @event peer_wiped A member returned without its data, and cannot vote until it catches up. Check that its
+       * volume is persistent.
+       */
       this.#logger('warn', `node ${id} has lost its data, so its votes and acknowledgments are not counted`, {
         event: 'peer_wiped',
       });
@@ -95,6 +113,7 @@ export class Incidents {
     if (removed !== undefined && !this.isRemoved) {
       this.isRemoved = true;
       const message = `entry ${removed} removed this node from the cluster`;
+      /** @event removed This node is no longer a member. Stop it. */
       // A managed node has either asked to leave or joins again.
       if (this.#isManaged()) this.#logger('info', message, { event: 'removed' });
       else this.#logger('warn', `${message}; it is safe to stop it`, { event: 'removed' });
@@ -106,6 +125,7 @@ export class Incidents {
   reportApply(isStalled: boolean, appliedIndex: LogIndex, awaitsSnapshot: boolean): void {
     if (isStalled === this.#isApplyStalled) return;
     this.#isApplyStalled = isStalled;
+    /** @event apply_resumed The state machine applies entries again after `apply_stalled`. */
     if (!isStalled)
       return this.#logger('info', 'the state machine is applying entries again', { event: 'apply_resumed' });
     const [work, remedy] = awaitsSnapshot
@@ -114,6 +134,10 @@ export class Incidents {
           '; set hasIsolatedSnapshots if it uses a point-in-time view',
         ]
       : ['applying a batch or restoring a snapshot is taking', ''];
+    /**
+     * @event apply_stalled The state machine's `apply` or `restore` is [slow or
+     * hanging](docs/library/handwritten-state-machines.md#when-apply-hangs-or-throws).
+     */
     this.#logger(
       'warn',
       `the state machine is stalled after index ${appliedIndex}: ${work} longer than an election timeout, so this node leads only if no other voter can${remedy}; if a method awaits its own node, call this.query instead`,
@@ -125,6 +149,7 @@ export class Incidents {
   resultNotKept(): void {
     if (this.#isMissingResultCodec) return;
     this.#isMissingResultCodec = true;
+    /** @event no_result_codec A retried command cannot return its result. Give the state machine a `resultCodec`. */
     this.#logger(
       'warn',
       'the state machine has no resultCodec, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result',
@@ -134,18 +159,26 @@ export class Incidents {
 
   #reportReplication(stall: ReplicationStall | undefined, { isReplicationStalled, role }: Raft): void {
     if (stall !== undefined) {
+      /**
+       * @event replication_stalled The leader [commits nothing](docs/operations/monitoring.md#stalled-replication).
+       * Check the followers' disks and the network's MTU.
+       */
       this.#logger(
         'error',
         `this leader has committed nothing for ${Math.round(stall.waitedMs)} ms, because these voters do not acknowledge its entries: ${stall.voters.join(', ')}; check their disks, this log for message_too_large, and whether the network drops large packets (MTU); if this node's link is at fault, stop this node so that another can lead`,
         { event: 'replication_stalled' },
       );
     } else if (this.#isReplicationStalled && !isReplicationStalled && role === 'leader') {
+      /** @event replication_resumed The leader commits entries again after `replication_stalled`. */
       this.#logger('info', 'this leader is committing entries again', { event: 'replication_resumed' });
     }
     this.#isReplicationStalled = isReplicationStalled;
   }
 
   #reportOutpaced({ target, writeMs, commitMs }: Outpaced): void {
+    /**
+     * @event leader_disk_slow The leader [hands over](docs/operations/tuning.md#slow-disks) because of its slow disk.
+     */
     this.#logger(
       'warn',
       `transferring leadership to node ${target} because this node's disk is slow: a synced write takes ${Math.round(writeMs)} ms, but the followers commit it in ${Math.round(commitMs)} ms`,
@@ -162,10 +195,18 @@ export class Incidents {
         ? `node ${id} started an election ${Math.round(timeoutMs)} ms after it acknowledged a heartbeat, so its election timeout may be too short for this leader's heartbeat interval of ${configuredMs} ms`
         : `sending heartbeats every ${intervalMs} ms instead of ${configuredMs} ms, because node ${id} reports an election timeout of ${timeoutMs} ms`;
     const advice = `lower the heartbeat interval, or restart every member with an election timeout of at least ${2 * configuredMs} ms`;
+    /**
+     * @event heartbeat_too_slow The leader's heartbeat interval is [too long for a follower's election
+     * timeout](docs/operations/tuning.md#members-with-different-timeouts).
+     */
     this.#logger('warn', `${problem}; ${advice}`, { event: 'heartbeat_too_slow' });
   }
 
   #reportReverted({ id, acknowledgedIndex, keptIndex }: RevertedMember): void {
+    /**
+     * @event peer_reverted A member [lost entries that it had
+     * acknowledged](docs/operations/membership.md#reverted-members). Find the cause before it affects another member.
+     */
     this.#logger(
       'error',
       `node ${id} has lost entries ${keptIndex + 1} to ${acknowledgedIndex} after acknowledging them: it runs on an older copy of its data, such as a reverted VM snapshot, or its disk ignores fsync; this leader resends them, but the same fault can lose acknowledged writes`,
@@ -178,6 +219,9 @@ export class Incidents {
       why === 'stuck'
         ? 'it has stopped making progress (check its disk and its connection)'
         : 'the log grows faster than it can follow (check the node, reduce the write load, or raise retainedBytes)';
+    /**
+     * @event peer_lagging A follower is [not catching up](docs/library/snapshots.md#followers-that-do-not-catch-up).
+     */
     this.#logger(
       'warn',
       `node ${id} is not catching up: ${cause}; the entries it needs are being compacted, and its next snapshot is delayed by ${Math.round(pauseMs)} ms`,
@@ -188,10 +232,15 @@ export class Incidents {
   #reportDiskSpace(isFull: boolean): void {
     this.isDiskFull = isFull;
     if (isFull) {
+      /**
+       * @event disk_full The disk is full, so this node stores no writes. [Free some
+       * space](docs/operations/troubleshooting.md#the-disk-is-full).
+       */
       this.#logger('error', 'the disk is full; writes are suspended until you free some space or inodes', {
         event: 'disk_full',
       });
     } else {
+      /** @event disk_free The disk has free space again after `disk_full`. */
       this.#logger('info', 'the disk has free space again', { event: 'disk_free' });
     }
     this.#events.emit('diskFull', { full: isFull });
@@ -201,11 +250,16 @@ export class Incidents {
     const loggedMs = this.#slowWriteMs;
     if (stretchedTimeoutMs === undefined) {
       this.#slowWriteMs = undefined;
+      /** @event disk_fast Write latency is back to normal after `disk_slow`. */
       if (loggedMs !== undefined) this.#logger('info', 'disk write latency is back to normal', { event: 'disk_fast' });
       return;
     }
     if (loggedMs !== undefined && writeMs < RELOG_FACTOR * loggedMs) return;
     this.#slowWriteMs = writeMs;
+    /**
+     * @event disk_slow Slow writes extended the election timeout, to at most ten times its setting. Check the disk and
+     * the CPU load.
+     */
     this.#logger(
       'warn',
       `the disk is slow or the CPU is busy: a synced write takes ${Math.round(writeMs)} ms, so the election timeout is extended to ${Math.round(stretchedTimeoutMs)} ms`,
@@ -226,6 +280,10 @@ export class Incidents {
     this.noLeaderReason = `cannot elect a leader: ${missing.join(', ')}`;
     if (unverified !== undefined)
       this.noLeaderReason += `; the cluster has not recorded the storage of ${unverified.join(', ')} yet and cannot rule out a lost disk, so start the missing voters (empty and set to join, if their data is lost)`;
+    /**
+     * @event no_leader Elections keep failing. Restart or reconnect the listed voters, or see [a lost
+     * majority](docs/operations/deploying-an-application.md#a-lost-majority).
+     */
     if (wiped.length === 0) return this.#logger('warn', this.noLeaderReason, { event: 'no_leader' });
     const advice = `${this.noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;
     const suggestion: Suggestion = { advice, program: 'raft-server', args: ['storage', 'recover'] };

@@ -126,12 +126,14 @@ export class StallWatch {
     const [oldest] = this.#pending;
     if (oldest !== undefined) this.#schedule();
     if (oldest !== undefined && oldest.seconds >= warnAfterSeconds + oldest.extraSeconds) return this.#onStall(oldest);
+    /** @event disk_resumed The disk responds again after `disk_stalled`. */
     if (this.#isStalled) this.#logger('info', 'the disk is responding again', { event: 'disk_resumed' });
     this.#isStalled = false;
   }
 
   #onStall({ action, seconds, extraSeconds }: Operation): void {
     const message = `the disk is not responding (waited ${seconds} s to ${action}); check the volume`;
+    /** @event disk_stalled The disk is [not responding](docs/library/storage-backends.md#hung-disks). */
     if (!this.#isStalled) this.#logger('warn', message, { event: 'disk_stalled' });
     this.#isStalled = true;
     if (this.#giveUp === undefined || seconds < giveUpAfterSeconds + extraSeconds) return;

@@ -47,6 +47,12 @@ export function warnOfBlock(clock: Clock, logger: Logger, block: LoopBlock, lost
     : 'check for CPU throttling, swapping or slow synchronous code';
   const advice = `${check}${remedy === undefined ? '' : `, or ${remedy}`}`;
   const message = `the event loop was blocked, or the process was paused, for at least ${blockedMs} ms, and this process lost ${lost}; ${advice}`;
+  /**
+   * @event event_loop_blocked A [blocked or paused
+   * process](docs/operations/deploying-an-application.md#a-blocked-event-loop) lost a lock or leadership. If the record
+   * names no [slow command or query](docs/operations/monitoring.md#slow-commands-and-queries), check for CPU
+   * throttling, swapping or other slow synchronous code.
+   */
   logger('warn', message, {
     event: 'event_loop_blocked',
     blockedMs,

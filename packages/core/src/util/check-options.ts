@@ -62,6 +62,7 @@ export function checkOptions(
     if (logger === undefined || isUnsafe?.(name, value, options))
       throw new InvalidArgumentError(describe(method, name, known));
     if (isFirstWarning(logger, `${method} ${name}`)) {
+      /** @event unknown_option An option was ignored, usually because its name is misspelled. */
       logger('warn', `ignoring ${describe(method, name, known)}`, { event: 'unknown_option', method, name });
     }
   }

@@ -27,7 +27,7 @@ export const consoleLogger: Logger = (level, message, fields) => {
   const { event, error, transient } = fields ?? {};
   // Such a problem is part of an ordinary restart. If it lasts, it is logged again without this field.
   if (transient === true) return;
-  // Users can look up the event on the troubleshooting page.
+  // Users can look up the event in docs/reference/log-events.md.
   const tag = typeof event === 'string' ? ` [${escapeControls(event)}]` : '';
   const count = countRecord(console.error, level + tag);
   if (count > MAX_RECORDS_PER_MINUTE + 1) return;

@@ -180,6 +180,10 @@ class SharedBackend implements Backend {
     }
     const wasLast = await this.#running;
     if (!leave || wasLast) return;
+    /**
+     * @event leave_deferred A `shared` worker closed with `leave`, but was not the last one. The member leaves only if
+     * the last worker passes `leave`.
+     */
     this.#logger(
       'warn',
       'the shared member has not left the cluster yet; keep its directory until its last process has closed with leave: true',
@@ -228,6 +232,7 @@ class SharedBackend implements Backend {
     } catch (error) {
       // A closing process has given up on a host that does not respond. There is nothing for it to stop.
       if (error instanceof TimeoutError && this.#state.isClosing) return undefined;
+      /** @event takeover_failed This process gave up starting the shared node. Restart the process. */
       this.#logger('error', `cannot take over the node: ${String(error)}`, { event: 'takeover_failed', error });
       this.#fail(error instanceof RaftError ? error : new NodeStoppedError(String(error), { cause: error }));
       return undefined;

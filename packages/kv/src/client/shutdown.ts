@@ -70,6 +70,10 @@ export class Shutdown {
     if (this.#jobs.size > 0) await this.#dispatcher.pause(graceMs, undefined, Promise.all(this.#jobs));
     if (this.#jobs.size === 0 || this.isClosed) return;
     const message = `a job is still running after the grace period of ${graceMs} ms; unless it stops when its signal aborts, its lock is held until the TTL ends`;
+    /**
+     * @event job_still_running A job outlasted the grace period of `close`, and may overlap its next run. Make it stop
+     * when its `signal` aborts.
+     */
     this.#dispatcher.options.logger('warn', message, { event: 'job_still_running' });
   }
 

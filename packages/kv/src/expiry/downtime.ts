@@ -46,6 +46,10 @@ export function recordDowntime(
       (error: unknown) => {
         if (signal.aborted) return;
         const message = `failed to record the downtime, so keys may outlast their TTLs by that time: ${String(error)}`;
+        /**
+         * @event downtime_not_recorded The only voter could not write to its log when it started, so its keys outlast
+         * their TTLs by [its downtime](docs/coordination/key-value-store.md#while-the-cluster-is-down).
+         */
         logger('warn', message, { event: 'downtime_not_recorded', error });
       },
     )

@@ -99,6 +99,10 @@ export class Expirer {
     // The batch may have been too large for `maxEntryBytes`, or for what is left of `maxUncommittedBytes`.
     this.#batchItems = Math.ceil(this.#batchItems / 2);
     const delayMs = Math.min(MIN_RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
+    /**
+     * @event expiry_retry The leader's request to expire keys or leases
+     * [failed](docs/operations/troubleshooting.md#calls-time-out), and will be retried.
+     */
     logger(this.#failures++ === 0 ? 'warn' : 'debug', `failed to expire ${left} leases or keys; will retry`, {
       event: 'expiry_retry',
       error,

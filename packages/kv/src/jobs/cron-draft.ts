@@ -69,6 +69,10 @@ export class CronDraft {
     this.#replace(run, isRetried ? { ...run, state: 'waiting', crashes } : undefined);
     const [time, cause] = [timeText(run.scheduledAt), explainInterruption(run, this.#job)];
     this.notices.push(() => {
+      /**
+       * @event job_repeated An interrupted cron run [started
+       * again](docs/operations/troubleshooting.md#a-job-ran-twice-or-not-at-all).
+       */
       if (isRetried) this.#job.warn('job_repeated', `repeats the run at ${time}: ${cause}`);
       else this.#job.report('abandoned a run', new LeaseLostError(`the run at ${time} was abandoned: ${cause}`));
     });
@@ -115,6 +119,11 @@ export class CronDraft {
     this.record = { ...this.record, skipped: [from, until] };
     const cause = 'no instance could start them in time, or an earlier run was still in progress';
     const message = `skipped its runs from ${timeText(from)} until before ${timeText(until)}: ${cause}`;
+    /**
+     * @event job_skipped No instance could start a cron run in time, or the previous run was still in progress. Shorten
+     * the job, or set `overlap`. `another instance ran a later time` means that one name has two patterns, because of a
+     * deploy or `job_duplicate`.
+     */
     this.notices.push(() => this.#job.warn('job_skipped', message));
   }
 

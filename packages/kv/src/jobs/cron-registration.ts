@@ -103,6 +103,10 @@ export class Registration implements Due {
     this.isConfirmed ||= record.removed !== true;
     this.#isAnnounced ||= hasSchedule(record, this.settings.schedule);
     if (this.isRemoved && !wasRemoved) {
+      /**
+       * @event job_removed Someone [retired the cron job](docs/coordination/cron.md#retire-a-job), so it does not run
+       * until an instance registers it again.
+       */
       this.warn('job_removed', 'was removed, so it does not run until an instance registers it again');
     } else if (wasRemoved && !this.isRemoved) {
       // Do not catch up on times that passed while the job was removed.
@@ -145,6 +149,7 @@ export class Registration implements Due {
 
   report(what: string, error: unknown): void {
     const { name, onError } = this.settings;
+    /** @event job_failed A job threw or timed out, or its run could not be recorded and may repeat. */
     this.inContext(() =>
       errorReporter(onError, this.#client.logger, `cron job "${name}" ${what}`, 'job_failed')(error),
     );

@@ -86,6 +86,10 @@ export class CronScheduler {
     const key = toBinary(lock);
     const others = this.#jobs.get(key) ?? [];
     if (others.length > 0) {
+      /**
+       * @event job_duplicate One instance registered a cron name twice, so each run calls only one of the two
+       * functions. Rename one job.
+       */
       job.warn(
         'job_duplicate',
         'is registered twice on this instance, so each time runs only one of the two functions',
@@ -169,6 +173,7 @@ export class CronScheduler {
         failures = 0;
       } catch (error) {
         if (signal.aborted) break;
+        /** @event job_watch_retry The watch on the cron jobs failed, and will be retried. */
         logger('debug', `cannot watch the cron jobs; retrying: ${errorText(error)}`, { event: 'job_watch_retry' });
         if (error instanceof HistoryGoneError) position = cursor();
         // The jobs that wait for a change are polled until the watch works again.

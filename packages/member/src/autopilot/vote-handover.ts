@@ -162,6 +162,11 @@ export class VoteHandover {
   #logFailedLeave(obstacle = 'there is no other member'): void {
     const risk = 'this node is still a voter and may have the only copy of the latest writes';
     const advice = 'keep its directory; to retry, restart it and leave while another member is running';
+    /**
+     * @event leave_failed An instance was told to leave, but could not confirm its removal. If this is an error, **keep
+     * its directory,** which may have the only copy of the latest writes. Restart it, and leave again while the
+     * remaining members are running.
+     */
     this.#context.log('error', 'leave_failed', `cannot leave the cluster: ${obstacle}; ${risk}, so ${advice}`);
   }
 
@@ -172,6 +177,15 @@ export class VoteHandover {
     const isLast = isVoter && voters.every((one) => one === id) && (obstacle === undefined || learners.length === 0);
     const lost = `the cluster's data is lost${scratch === undefined ? '' : ' if this directory is deleted'}`;
     const leaves = this.#leaves && !(this.#mayReturn && isVoter);
+    /**
+     * @event last_member_stopped The last member of an ephemeral cluster stopped. Data in memory is lost, and a scratch
+     * directory now has the only copy. Use rolling deploys, so that an instance is always running.
+     */
+    /**
+     * @event handover_failed An instance stopped without passing on its vote. Start each replacement before you stop an
+     * instance.
+     */
+    /** @event handover_done A stopping instance finished its handover. */
     if (ephemeral && isLast)
       log(
         scratch === undefined ? 'warn' : 'info',

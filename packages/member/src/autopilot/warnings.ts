@@ -51,6 +51,11 @@ export class Warnings {
     if (isKnown) return;
     const both = `node ${id} at ${address} belongs to cluster ${clusterUuid}, but this node belongs to ${control.raft.clusterUuid}`;
     const advice = 'stop the instances of one, and restart them with empty storage';
+    /**
+     * @event other_cluster A node belongs to a second cluster. [Discard one of
+     * them](docs/operations/healing.md#two-clusters). If only one of many groups is affected, [delete that
+     * group](docs/library/many-groups.md#listing-and-deleting-groups) on the stale node.
+     */
     log(
       'error',
       'other_cluster',
@@ -81,6 +86,10 @@ export class Warnings {
         settings.bootstrapExpect === 0
           ? 'the cluster does not heal, because bootstrapExpect is 0; raise it and restart all instances'
           : `the cluster heals automatically, but is waiting for ${obstacle}`;
+      /**
+       * @event majority_lost The instance cannot reach a majority of the voters. Restart or reconnect the listed
+       * voters, or see [a lost majority](docs/operations/deploying-an-application.md#a-lost-majority).
+       */
       if (ephemeral) log('error', 'majority_lost', `${what}; ${outlook}`);
       else log('error', 'majority_lost', describeSuggestion(suggestion), { suggestion });
     }
@@ -98,9 +107,18 @@ export class Warnings {
     if (this.#wait?.reason !== reason) this.#wait = { reason, since: now };
     if (!this.#hasLoggedStall && now - (this.#waitingSince ??= now) >= 3 * timing.warnAfterMs) {
       this.#hasLoggedStall = true;
+      /**
+       * @event discovery_stalled The instance has [not joined a
+       * cluster](docs/operations/troubleshooting.md#the-cluster-does-not-form) after 30 s. The message says what it is
+       * waiting for.
+       */
       log('warn', 'discovery_stalled', `this instance has still not joined a cluster: waiting for ${reason}`);
     } else if (reason !== this.#loggedReason && now - this.#wait.since >= timing.deadMs) {
       this.#loggedReason = reason;
+      /**
+       * @event discovery_waiting The instance cannot join or form a cluster yet. The message says what it is waiting
+       * for.
+       */
       log('info', 'discovery_waiting', `waiting for ${reason}`);
     }
   }

@@ -61,6 +61,7 @@ export async function findOwnAddress(source: Discover, listen: Address, logger: 
   let current = first ?? { host: guess, evidence: Evidence.none };
   if (first === undefined && own.length > 1) {
     const message = `cannot tell which local address the other instances can reach (${reason}); using ${format(current)} until discovery shows it; set advertise to choose one`;
+    /** @event address_guessed This node had to guess its own address. Set `advertise`. */
     logger('warn', message, { event: 'address_guessed' });
   }
   return {
@@ -76,6 +77,7 @@ export async function findOwnAddress(source: Discover, listen: Address, logger: 
       if (address === previous) return;
       const why =
         next.evidence === Evidence.listed ? 'discovery lists it' : 'it is on the route to a discovered instance';
+      /** @event address_corrected A lookup changed the address that this node advertises. */
       logger('info', `advertising ${address} instead of ${previous}, because ${why}`, {
         event: 'address_corrected',
         address,

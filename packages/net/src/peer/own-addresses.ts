@@ -45,6 +45,11 @@ export class OwnAddresses {
     const listening = this.#listening();
     if (this.#hasWarned || !isWildcard(parseAddress(listening))) return;
     this.#hasWarned = true;
+    /**
+     * @event address_unknown This node listens on all interfaces, and does not know its own address yet. It can be
+     * added, and can replace a lost disk. Set `advertise`, so that it can also [announce a
+     * move](docs/operations/membership.md#move-a-node).
+     */
     this.#logger(
       'warn',
       `this node listens on ${listening} and does not know its own address, so it will use the one in the membership; set advertise, or the cluster cannot find this node after a move`,

@@ -29,9 +29,17 @@ export class ExpiryWarning {
     if (this.#reported?.link === link && this.#reported.level === level) return;
     this.#reported = { link, level };
     const date = new Date(expiryOf(link)).toISOString();
-    if (level === 'warn') logger(level, `${link.title} expires on ${date}; ${this.#fix}`, { event: 'tls_expiring' });
+    /**
+     * @event tls_expiring A certificate expires within two weeks. [Renew
+     * it](docs/operations/security.md#renew-certificates).
+     */
+    /**
+     * @event tls_expired A certificate has expired, so new TLS connections fail. [Renew
+     * it](docs/operations/security.md#renew-certificates).
+     */
+    if (level === 'warn') logger('warn', `${link.title} expires on ${date}; ${this.#fix}`, { event: 'tls_expiring' });
     else
-      logger(level, `${link.title} expired on ${date}, so new TLS connections fail; ${this.#fix}`, {
+      logger('error', `${link.title} expired on ${date}, so new TLS connections fail; ${this.#fix}`, {
         event: 'tls_expired',
       });
   }

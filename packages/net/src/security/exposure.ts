@@ -26,6 +26,11 @@ export function describeOpenPort(address: string, risk: string, remedy: string):
 /** A rollout needs optional credentials, so they only cause a warning. */
 export function warnOfRollout(logger: Logger, address: string, risk: string, options: string): void {
   const message = `anyone who can reach ${address} can ${risk}; remove ${options} once the rollout is complete`;
+  /**
+   * @event unprotected_port The port that the line names is open to anyone. Finish [the
+   * rollout](docs/operations/security.md#protect-a-running-cluster), or protect the [status
+   * pages](docs/operations/security.md#status-pages).
+   */
   logger('warn', message, { event: 'unprotected_port' });
 }
 

@@ -77,6 +77,10 @@ export async function listen(address: Address, options: ListenOptions): Promise<
         resolve();
       });
     });
+    /**
+     * @event accept_failed The server cannot accept connections, usually because it has too many open files. Raise
+     * `ulimit -n`.
+     */
     return created.on('error', (error) =>
       log('accept', 1, 'error', `cannot accept connections: ${error.message}`, { event: 'accept_failed', error }),
     );

@@ -112,6 +112,7 @@ export class LoopbackName {
   #warn({ host, port, listener }: Bound, consequence: string, error?: unknown): void {
     const cause = `${host} resolves to the loopback address ${parseAddress(listener.address).host} on this machine`;
     const message = `${cause}, so ${consequence}; correct the hosts file, or set the listen address, such as 0.0.0.0:${port}`;
+    /** @event listen_loopback The listen host resolves to loopback. Correct the hosts file, or listen on `0.0.0.0`. */
     this.#logger('warn', message, { event: 'listen_loopback', ...(error !== undefined && { error }) });
   }
 }

@@ -27,6 +27,10 @@ export class Leftovers {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') {
         const message = `cannot remove obsolete file ${path}: ${(error as Error).message}; will try again later`;
+        /**
+         * @event storage_cleanup_failed The storage backend could not delete obsolete data. Check the directory's
+         * permissions, virus scanners and the disk.
+         */
         if (!this.#reported.has(path)) this.#logger('warn', message, { event: 'storage_cleanup_failed', error });
         this.#reported.add(path);
         this.#onFailure();

@@ -105,6 +105,10 @@ export class Health {
     try {
       serving = await isReady();
     } catch (error) {
+      /**
+       * @event readiness_failed The readiness check of the gRPC health service threw unexpectedly. Report it with its
+       * stack trace.
+       */
       log('readiness', 'seldom', 'error', `the readiness check failed: ${String(error)}`, {
         event: 'readiness_failed',
         error,

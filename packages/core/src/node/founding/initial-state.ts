@@ -14,12 +14,22 @@ export function warnOfUnusedState(logger: Logger, appliedIndex: LogIndex): void 
   if (appliedIndex !== 1) return;
   const message =
     'the cluster has formed but this node has applied no command; data that was added to this database since then is not replicated, so the members differ unless all of them got the same change';
+  /**
+   * @event state_unverified A founder with on-disk state has restarted before the first command. This is harmless
+   * unless you have changed the database on only some members. To add data, use commands, or [import
+   * it](docs/operations/backups.md#import-an-existing-database) into a new cluster.
+   */
   logger('warn', message, { event: 'state_unverified' });
 }
 
 function warnOfReset(logger: Logger): void {
   const message =
     'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
+  /**
+   * @event state_reset The state machine's `appliedIndex` is 0, so the node [restores its first
+   * snapshot](docs/library/handwritten-state-machines.md#on-disk-state). This is expected once if a founder stops or
+   * restarts before the first command.
+   */
   logger('warn', message, { event: 'state_reset' });
 }
 

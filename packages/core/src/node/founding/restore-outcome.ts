@@ -38,6 +38,10 @@ export class RestoreOutcome {
     if (!isReplicated) return;
     this.#state = 'reported';
     const which = this.#backup === undefined ? '' : ` of index ${this.#backup.index}`;
+    /**
+     * @event backup_restored A majority of the new cluster's voters has stored the
+     * [backup](docs/operations/backups.md#restore).
+     */
     logger('info', `restored the backup${which} on a majority of the voters`, { event: 'backup_restored', groupId });
   }
 
@@ -77,6 +81,10 @@ export class RestoreOutcome {
 
   #ignore(reason: string): void {
     const { groupId, logger } = this.#options;
+    /**
+     * @event backup_ignored A cluster already exists, so the node did not restore the backup. [Restore it
+     * again](docs/operations/backups.md#if-the-backup-is-ignored), or remove `restoreFrom` or `--restore-from`.
+     */
     logger(
       'warn',
       `not restoring the backup, because this node ${reason}; to replace the cluster's data with the backup, ${restoreRemedy}; to keep the data, remove the restore option`,

@@ -36,6 +36,10 @@ export class SoleFounder {
       const members = new Set([...voters, ...outgoing, ...learners]);
       if (members.size < 2 || !members.has(raft.id)) return;
       warned.add(transport);
+      /**
+       * @event bootstrap_unsafe This node could still [form a cluster
+       * alone](docs/operations/membership.md#grow-from-one-node). Change the setting in the message.
+       */
       logger(
         'warn',
         `the cluster has other members, but this node could bootstrap a second cluster alone if it loses its data; before its next start, ${this.remedy}`,

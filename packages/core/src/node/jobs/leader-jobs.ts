@@ -88,6 +88,10 @@ export class LeaderJobs {
       if (run.isOverdue || now < run.graceEndsAt || run.hasReturned) continue;
       run.isOverdue = true;
       const message = `a whileLeader job is still running ${this.#host.graceMs()} ms after its signal aborted; another node may start the job now`;
+      /**
+       * @event job_overdue A `whileLeader` job did not stop in time, and may overlap its next run. Make it stop when
+       * its `signal` aborts.
+       */
       this.#host.logger('warn', message, { event: 'job_overdue' });
     }
     const activity = this.#activity;

@@ -41,5 +41,6 @@ export function checkEventName(name: string, logger: Logger): void {
   const message = `unknown event "${name}"; expected ${Object.keys(eventNames).join(', ')}`;
   // Applications add an 'error' listener to any emitter out of habit, which does no harm.
   if (name !== 'error') throw new InvalidArgumentError(message);
+  /** @event unknown_event A listener was ignored, because the node has no event with that name. */
   logger('warn', `ignoring ${message}`, { event: 'unknown_event' });
 }

@@ -56,6 +56,7 @@ export class Subscription<Answer> implements Work {
       },
       (error: unknown) => {
         if (signal.aborted) return;
+        /** @event subscription_retry A subscription could not open or update, and will be retried. */
         // The node already reports why it has no leader or is overloaded.
         logger(error instanceof RaftError ? 'debug' : 'error', 'a subscription has not caught up yet', {
           event: 'subscription_retry',
@@ -107,6 +108,7 @@ export class Subscription<Answer> implements Work {
     const { logger, onError } = this.#host;
     const previous = this.#failure;
     this.#failure = failureKey(error);
+    /** @event query_failed A subscribed query threw. The record has the error. */
     if (onError !== undefined) {
       if (this.#failure !== previous) guard(onError, logFailure(logger, 'the onError passed to subscribe'))(error);
     } else if (previous === undefined)

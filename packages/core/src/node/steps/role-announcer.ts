@@ -60,6 +60,7 @@ export class RoleAnnouncer {
     const { role, term, leaderId, membership } = status();
     // Log at debug level after prolonged failed elections, to avoid flooding the log.
     const level = this.#raft.isLongUnelected ? 'debug' : 'info';
+    /** @event role The node's role, term or leader changed. */
     options.logger(level, `${role} in term ${term}: ${reason}`, { event: 'role', leaderId, voters: membership.voters });
     if (this.#block !== undefined && role !== 'leader') {
       const remedy = hasSlowEntry ? remedyForSlowRun(this.#block) : undefined;

@@ -71,6 +71,10 @@ export class Revoker {
   warn(error: unknown): void {
     if (this.#shutdown.isClosed) return;
     const message = `could not revoke a lease, so it may remain until its TTL ends: ${String(error)}`;
+    /**
+     * @event lease_not_revoked A request to release a lease or lock failed, so the lock may stay held until its lease
+     * ends.
+     */
     this.#dispatcher.options.logger('warn', message, { event: 'lease_not_revoked', error });
   }
 

@@ -90,6 +90,10 @@ export class LockQueue {
     };
     const noteFailure = (error: RaftError): void => {
       if (lastError === undefined) {
+        /**
+         * @event lock_retry A background request for a lock
+         * [failed](docs/operations/troubleshooting.md#calls-time-out), and will be retried.
+         */
         logger(
           'warn',
           `could not acquire a lock; retrying: ${this.#dispatcher.missingCluster.reason(callMs) ?? error.message}`,

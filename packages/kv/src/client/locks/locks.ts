@@ -119,6 +119,10 @@ export class Locks {
           if (token === undefined) return reject(error);
           if (this.#shutdown.isClosed) return;
           const message = `a lock was lost before it was released: ${String(error)}`;
+          /**
+           * @event lock_lost A [lock ended](docs/operations/troubleshooting.md#a-lock-is-stuck-or-was-lost) before you
+           * released it.
+           */
           this.#dispatcher.options.logger('warn', message, { event: 'lock_lost', token, error });
         },
       );

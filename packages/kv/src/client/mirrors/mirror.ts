@@ -102,6 +102,7 @@ export class Mirror implements KvMirror {
     this.#prepare = prepare;
     this.#retriesOpening = timeoutMs === undefined || onError !== undefined;
     this.#dispatcher = dispatcher;
+    /** @event mirror_failed A mirror could not open or update, or its `onChange` threw. */
     this.#report = errorReporter(
       onError?.bind(options),
       dispatcher.options.logger,

@@ -111,6 +111,7 @@ export class LeadershipGuard {
       if (!mayResume(comeback, settings.bootstrapExpect, timing))
         return this.#suspend([...new Set([...missing, ...unknown])].join(', '), now);
     }
+    /** @event cluster_resumed The node may lead again after `cluster_suspended`. */
     if (this.#hasLogged) context.log('info', 'cluster_resumed', 'this instance may lead its cluster again');
     this.reset(this.#safeAt);
   }
@@ -141,6 +142,10 @@ export class LeadershipGuard {
     const unledMs = now - Math.max(this.#suspendedAt, control.raft.leaderContactAt);
     if (this.#hasLogged || unledMs < (this.#restart.isPending ? timing.warnAfterMs : timing.replaceMs)) return;
     this.#hasLogged = true;
+    /**
+     * @event cluster_suspended The instance [has stopped leading](docs/operations/healing.md#suspension). Fix the
+     * network or DNS, or remove dead machines from discovery.
+     */
     log('error', 'cluster_suspended', reason);
   }
 

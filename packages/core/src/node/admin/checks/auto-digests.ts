@@ -89,6 +89,10 @@ export class AutoDigests {
     if (++this.#failures >= MAX_ATTEMPTS) skipped(index);
     if (this.#hasWarned) return;
     this.#hasWarned = true;
+    /**
+     * @event check_skipped [Automatic checks](docs/operations/checking-replicas.md#the-automatic-check) skip this
+     * member, so it could differ unnoticed. The message says why.
+     */
     options.logger('warn', `automatic checks skip this node, so it could differ unnoticed: ${reason}`, {
       event: 'check_skipped',
     });

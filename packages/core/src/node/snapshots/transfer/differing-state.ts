@@ -41,11 +41,19 @@ export class DifferingState {
     try {
       const path = await storage.saveDifferingState!(this.#backup());
       const message = `saved ${subject}, to ${path} before a snapshot overwrites it; delete that backup once you no longer need it`;
+      /**
+       * @event state_saved This member differs, and [saved its
+       * state](docs/operations/checking-replicas.md#saved-states) to `path` before a snapshot overwrote it.
+       */
       logger('warn', message, { event: 'state_saved', path });
     } catch (error) {
       if (this.#isStopped) return;
       if (error instanceof StorageError && error.code !== 'RAFT_STORAGE_CORRUPT')
         throw new StorageError(error.code, `cannot save ${subject}: ${error.message}`, { cause: error });
+      /**
+       * @event state_not_saved This member differs from the others, but its state could not be read, so a snapshot
+       * overwrites it without a copy.
+       */
       // The state cannot be read, so waiting would only keep this node behind forever.
       logger('error', `cannot save ${subject}: ${describeThrown(error)}; continuing without a copy`, {
         event: 'state_not_saved',
