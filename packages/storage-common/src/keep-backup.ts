@@ -17,6 +17,8 @@ interface StoredBackup {
 /**
  * Renames `file` unless `next` may replace it, and resolves with the new name. A cluster that has lost its data starts
  * again with another UUID, or at an earlier index, and its first backup would otherwise destroy the last copy of that data.
+ * The new name is `FILE.UUID`, or `FILE.unknown` if the file cannot be read or does not name its cluster. If that name is taken, it
+ * gets a random suffix.
  */
 export async function keepOtherBackup(file: string, next: BackupInfo): Promise<string | undefined> {
   const stored = await identifyBackup(file);

@@ -44,7 +44,8 @@ export interface ArchiveOptions {
  * the archive lacks, a new backup takes their place.
  *
  * Retries while the cluster is unavailable. Rejects with the errors of `node:fs`, with `RAFT_STORAGE_IN_USE` if the directory has
- * another archiver, and with `RAFT_HISTORY_CHANGED` if the cluster needs {@link acceptCluster}.
+ * another archiver, and with `RAFT_HISTORY_CHANGED` if the cluster needs {@link acceptCluster}. It also rejects if its token is
+ * refused, or if the cluster has no such tables.
  *
  * @param client The result of `connect`, or `cluster.kv`. It needs the `admin` role.
  */

@@ -11,7 +11,10 @@ interface Round {
   tookMs?: number;
 }
 
-/** Verifies the archive's files regularly, while the archiver keeps copying the log. */
+/**
+ * Verifies the archive's files regularly, while the archiver keeps copying the log. If the latest state depends on a bad file, the
+ * archiver takes a new backup.
+ */
 export class Verifier {
   readonly #directory: string;
   readonly #writer: ArchiveWriter;

@@ -79,7 +79,10 @@ export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof 
   readonly since?: Point | string | undefined;
   /** Ends after this point. A `gap` that crosses it is included. Without `follow`, the archive must reach it. */
   readonly until?: Point | string | undefined;
-  /** Waits for more changes at the end of the archive. Default: false. */
+  /**
+   * Waits for more changes at the end of the archive. Without it, the feed ends there, and has at least the changes up to the
+   * `completeUntil` that `archiveStatus` reported before the feed started. Default: false.
+   */
   readonly follow?: boolean | undefined;
   /** Ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;

@@ -22,7 +22,10 @@ export interface CostsHost {
 /** `earlier` has the totals before this run, if the call has a name. */
 type OnSlowCall = (call: SlowCall, earlier: Pick<CallCost, 'runs' | 'totalMs'> | undefined) => void;
 
-/** Times every command and query on a node. Sampling would miss the one call that causes an election. */
+/**
+ * Times every command and query on a node. Sampling would miss the one call that causes an election. The times are elapsed times,
+ * so they include a garbage collection or a pause of the process. An asynchronous method is timed up to its first `await`.
+ */
 export class CallCosts {
   readonly #host: CostsHost;
   readonly #onSlowCall: OnSlowCall;

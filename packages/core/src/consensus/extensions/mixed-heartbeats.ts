@@ -9,6 +9,8 @@ import type { Leader, RaftState } from '../state.js';
 // What a follower states is its promise (`promise.ts`), which is only a lower bound: it is capped, and does not grow when
 // the timeout is raised at runtime. A follower that states as much as the leader would may therefore have the leader's
 // settings. The leader takes such a promise for the timeout only after a follower has timed out between two heartbeats.
+// So raising the interval at runtime on the leader alone can cost an election. The leader does not adapt to a follower with
+// `checkQuorum: false`, so elections can then repeat.
 
 /** The same ratio as between the default settings. */
 export const HEARTBEATS_PER_TIMEOUT = 5;

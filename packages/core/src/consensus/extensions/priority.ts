@@ -5,7 +5,8 @@ import { isDiskSlow } from './disk-health.js';
 import { hasCaughtUp } from '../followers.js';
 
 // Priorities let operators prefer some nodes as leaders, on a best-effort basis. A leader transfers leadership to a
-// higher-priority voter that has caught up, and a node with priority 0 leads only if no other voter can.
+// higher-priority voter that has caught up, and a node with priority 0 leads only if no other voter can. A leader that
+// stops or is removed names such a node as its successor only if the other voters are too far behind to win.
 
 /** How many times a node with priority 0 asks for a leader before it campaigns. This takes four election timeouts. */
 const LEADER_QUERIES = 2;

@@ -17,7 +17,10 @@ export function isSoleVoter({ configurations, id, isVoter, log }: RaftState): bo
   );
 }
 
-/** Whether a leader is still the only one after a pause of any length. */
+/**
+ * Whether a leader is still the only one after a pause of any length. It then keeps leading while its disk hangs, although it is
+ * not healthy. An ephemeral voter with learners must step down, because they may have healed the cluster meanwhile.
+ */
 export function isIrreplaceable(state: RaftState): boolean {
   const { voters, learners } = state.configuration;
   return voters.length === 1 && !(state.mayBeHealed && learners.length > 0) && isSoleVoter(state);

@@ -12,7 +12,10 @@ const DEFAULT_TIMEOUT_MS = 300_000;
 
 type RepairHost = Pick<ChecksHost, 'options' | 'raft' | 'calls' | 'members'> & { readonly checks: Checks };
 
-/** Runs a check, has each member that differs from the leader load the leader's state, and checks again. */
+/**
+ * Runs a check, has each member that differs from the leader load the leader's state, and checks again. Those members keep their
+ * logs and votes. Calls through a member wait while it is loading.
+ */
 export function repair(
   host: RepairHost,
   { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: CallOptions,
