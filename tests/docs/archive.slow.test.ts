@@ -1,4 +1,4 @@
-// Follows docs/operations/archive.md on three processes. Only the ports and the time of the incident differ from the page.
+// Follows docs/operations/archive.md on three processes that require a token. Only the ports and the time of the incident differ from the page.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveStatus, type ChangeEvent, type TableRow } from '@raft/archive';
@@ -12,6 +12,7 @@ import { blocksOf } from './documents.js';
 
 const page = 'docs/operations/archive.md';
 const ids = ['1', '2', '3'];
+const token = 'the-admin-token-of-this-test';
 const patiently = { timeout: 60_000, interval: 100 };
 
 /** A search index in one file, which is replaced together with its cursor. */
@@ -38,13 +39,22 @@ async function startShop() {
   const base = await freeBasePort();
   const withPorts = (text: string): string => text.replaceAll(/:702(\d)/g, (_, id) => `:${base + Number(id)}`);
   const peers = Object.fromEntries(ids.map((id) => [id, withPorts(`127.0.0.1:702${id}`)]));
-  const server = blockOf('docs/library/running-a-service.md', 'server.ts');
+  const server = blockOf('docs/library/running-a-service.md', 'server.ts').replace(
+    'service: nodeService,',
+    `service: (node) => nodeService(node, { tokens: (token) => (token === '${token}' ? { name: 'admin', role: 'admin' } : undefined) }),`,
+  );
+  expect(server).toContain(token);
+  const [exported = '', ...lines] = blocksOf(page).flatMap(({ file, language, text }) =>
+    language === 'sh' && !file ? (text.match(/\S.*/g) ?? []) : [],
+  );
+  const variables = [...withPorts(exported).matchAll(/(\w+)=(\S+)/g)].map(([, name, value]) => [name, value]);
   const serverOf = (file: string): string =>
     withPorts(server.replace("{ wallets } from './v1.ts'", `{ shop as wallets } from './${file}'`));
   const files = Object.fromEntries(blocksOf(page).flatMap(({ file, text }) => (file ? [[file, withPorts(text)]] : [])));
   const application = createApplication(
     {
       ...files,
+      'admin.token': `${token}\n`,
       'search.ts': searchIndex + files['search.ts'],
       'bug.ts': files['orders.ts']!.replace(
         'order.isShipped = true',
@@ -54,25 +64,20 @@ async function startShop() {
       'bad.ts': serverOf('bug.ts'),
     },
     temporaryDirectory(),
-    { RAFT_PEERS: Object.values(peers).join(), RAFT_TRANSPORT: 'tcp' },
+    Object.fromEntries(variables),
   );
   const { cwd, start } = application;
   const servers = ids.map((id) => start(`node good.ts ${id}`));
   await Promise.all(servers.map((each) => each.says(/leader/)));
   const { shop } = await import(join(cwd, 'orders.ts'));
-  const client = connect({ peers, connector: tcpConnector(), stateMachine: shop, timeoutMs: 60_000 });
+  const client = connect({ peers, connector: tcpConnector(), stateMachine: shop, token, timeoutMs: 60_000 });
   onTestFinished(() => client.close());
 
   async function stop(at: number): Promise<void> {
     servers[at]!.kill('SIGINT');
     await servers[at]!.ended;
   }
-  const unused = new Set(
-    [...blocksOf(page), blocksOf('docs/operations/erasing-data.md').at(-1)!].flatMap(({ file, language, text }) =>
-      language === 'sh' && !file ? text.trim().split('\n') : [],
-    ),
-  );
-  const lines = [...unused];
+  const unused = new Set(lines);
   let point = '';
   return {
     ...application,
@@ -114,7 +119,7 @@ async function startShop() {
 
 test('the archive page repairs, feeds, restores and erases rows as written', { timeout: 300_000 }, async () => {
   const { archived, cwd, deploy, line, propose, restore, setPoint, start, type, unused } = await startShop();
-  const rows = async () => rowsIn(await type('raft-client rows orders --limit 10000'));
+  const rows = async () => rowsIn(await type('raft-client rows orders --limit 10000 --token-file admin.token'));
   const indexed = () => JSON.parse(readFileSync(join(cwd, 'search.json'), 'utf8')).rows;
   const archiver = start(line(/archive run.*7d/));
   await archiver.says(/saved/);
@@ -122,9 +127,8 @@ test('the archive page repairs, feeds, restores and erases rows as written', { t
   await Promise.all(Array.from({ length: 50 }, (_, n) => propose('place', `o-${n}`, 400 + 4 * n)));
   const before = await rows();
   setPoint(await archived());
-  expect(await type(line(/rows #/))).toContain('orders');
-  expect(rowsIn(await type(line(/rows orders o-17$/)))).toEqual({ 'o-17': before['o-17'] });
-  await type(line(/--csv/));
+  expect(await type('raft-client rows --token-file admin.token')).toContain('orders');
+  await type('raft-client rows orders --all --csv --token-file admin.token > orders.csv');
   expect(readFileSync(join(cwd, 'orders.csv'), 'utf8')).toContain('"o-17",468,false');
 
   // Orders ship throughout both deploys, so either release may run a call.
@@ -162,6 +166,7 @@ test('the archive page repairs, feeds, restores and erases rows as written', { t
 
   await restore();
   expect(await archiver.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('archive accept') });
+  expect(rowsIn(await type(line(/rows orders o-17 --token/)))).toEqual({ 'o-17': before['o-17'] });
   await type(line(/archive accept/));
   await expect.poll(indexed, patiently).toEqual(before);
   expect(search.output()).toBe('');

@@ -1,4 +1,4 @@
-// Follows "Restore a copy of a directory" in docs/operations/disaster-recovery.md for each documented platform that has a directory.
+// Follows "Restore a copy of a directory" in docs/operations/backups.md for each documented platform that has a directory.
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

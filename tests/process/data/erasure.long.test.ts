@@ -1,16 +1,17 @@
-// Follows docs/operations/erasing-data.md on three processes with the default settings.
+// Follows "Erase data from disk" in docs/operations/backups.md on three processes with the default settings.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect } from '@raft/service';
 import { tcpConnector } from '@raft/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
-import { blocksOf } from '../../docs/documents.js';
+import { blocksOf, sectionOf } from '../../docs/documents.js';
 import { stopAfterTest, temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
 import { customers } from '../support/customers-machine.mjs';
 import { launch, startLine } from '../support/programs.js';
 
-const [procedure, search] = blocksOf('docs/operations/erasing-data.md').map(({ text }) => text) as [string, string];
+const section = sectionOf('docs/operations/backups.md', '## Erase data from disk');
+const [procedure, search] = blocksOf('', section).map(({ text }) => text) as [string, string];
 const ids = ['1', '2', '3'];
 
 test.for([
