@@ -207,10 +207,6 @@ class FileStorage implements Storage {
       writing: undefined,
       background: Promise.resolve(),
     };
-    /**
-     * @event storage_check_failed A background check of the storage backend failed. Check the directory's permissions,
-     * virus scanners and the disk.
-     */
     open.watch = await fileSystem.watch?.({
       directory,
       files: () => requiredFiles(writer, open.snapshot),
@@ -218,6 +214,10 @@ class FileStorage implements Storage {
         const first = failure.fail(error);
         if (onFailure !== undefined) guard(onFailure, logFailure(this.#logger, 'onFailure'))(first);
       },
+      /**
+       * @event storage_check_failed A background check of the storage backend failed. Check the directory's
+       * permissions, virus scanners and the disk.
+       */
       warn: (message, error) => this.#logger('warn', message, { event: 'storage_check_failed', error }),
     });
     this.#open = open;
