@@ -7,7 +7,16 @@ import { noteCopy, type SessionStoreOptions, warnOfFailure } from './sessions.js
 
 export type { SessionStore, SessionStoreOptions };
 
-/** Creates a store for express-session. `@fastify/session` accepts it too. */
+/**
+ * Creates a store for express-session. `@fastify/session` accepts it too.
+ *
+ * A response waits until its session is saved or destroyed, except that a streamed response starts before the save. A
+ * request that leaves its session unchanged only renews it, and never overwrites another request's save.
+ *
+ * On Bun and in HTTP/2, add `compression` before the session middleware, and log out with `destroy()` instead of
+ * `unset: 'destroy'`. In HTTP/2, `writeHead` sends the headers immediately, so call it in the callback of
+ * `request.session.save()`.
+ */
 export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): SessionStore & Store {
   // The middleware needs the methods of its base class, which is abstract only in the type declarations.
   const base = Reflect.construct(session.Store, []) as Store;

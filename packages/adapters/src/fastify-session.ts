@@ -9,7 +9,10 @@ export type SessionCallback = (error: unknown, session?: any) => void;
 
 export interface SessionStore {
   get(id: string, callback: SessionCallback): void;
-  /** Succeeds without a write if `session` was loaded from this store under `id`, and has ended since. */
+  /**
+   * Succeeds without a write if `session` was loaded from this store under `id`, and has ended since. To recreate such
+   * a session, pass a copy.
+   */
   set(id: string, session: object, callback?: SessionCallback): void;
   /** Fails with the code `ENOENT` if the session has ended or has another generation. */
   compareAndSet(id: string, generation: string, session: object, callback?: SessionCallback): void;
@@ -24,7 +27,14 @@ export interface SessionStore {
   clear(callback?: SessionCallback): void;
 }
 
-/** Creates a store for `@fastify/session`. */
+/**
+ * Creates a store for `@fastify/session` 11.2.2 or later. It does not need express-session. Await
+ * `request.session.destroy()`, so that the response follows the logout. If the automatic save fails, Fastify responds
+ * with an error.
+ *
+ * The cookie option `secure` defaults to true, which saves no session over HTTP. With `secure: 'auto'` behind a proxy
+ * that terminates TLS, set Fastify's `trustProxy` to the proxy's addresses, or the cookie lacks the `Secure` attribute.
+ */
 export function sessionStore(kv: AdapterKv, options: SessionStoreOptions = {}): SessionStore {
   const sessions = new WebSessions(kv, options);
   return {

@@ -20,7 +20,13 @@ export interface KeyvStore {
 /** Follows the namespace in the keys of Keyv 6. */
 const separator = '::';
 
-/** Creates a store for one Keyv instance. Nothing is evicted, so give cached values a TTL. */
+/**
+ * Creates a store for one Keyv instance. Nothing is evicted, so give cached values a TTL.
+ *
+ * It works with Keyv 5 and 6. Give each Keyv instance its own store, and its own `namespace` or `prefix`. In Keyv 6,
+ * `::` ends a namespace, so without a `namespace`, `clear` and `iterator` skip keys that contain it. The limit on the
+ * size of a key includes its prefix and namespace.
+ */
 export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStore {
   const { prefix, call } = resolveOptions(kv, options, { name: 'keyvStore', defaultPrefix: 'keyv/' });
   const decoder = new TextDecoder();

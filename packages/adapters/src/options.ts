@@ -3,7 +3,10 @@ import { checkInteger, checkOptions, checkType, MAX_TIMER_MS, wrongType } from '
 import type { KvClient, KvItem } from '@raft/kv';
 import { type Call, callUnlessDown } from './outage.js';
 
-/** The `kv` of a cluster, or a `KvClient`. */
+/**
+ * The `kv` of a cluster, or a `KvClient`. Pass the client itself: with a wrapper around it, a store cannot detect an
+ * outage, and each call waits for the client's timeout.
+ */
 export type AdapterKv = Pick<
   KvClient,
   'delete' | 'deletePrefix' | 'get' | 'increment' | 'json' | 'list' | 'set' | 'transaction' | 'ttl'
@@ -14,7 +17,9 @@ export interface AdapterOptions {
   readonly prefix?: string | undefined;
   /**
    * A fixed timeout for each call to the cluster. By default, a call waits up to 30 seconds through load and elections,
-   * and fails quickly once the cluster has had no leader, or has been stalled, for 5 seconds.
+   * and fails quickly once the cluster has had no leader, or has been stalled, for 5 seconds. That threshold is fixed,
+   * so if you have raised the election timeout to several seconds, set this option to more than an election takes. Do
+   * not set a short timeout: a burst of requests would then fail calls although the cluster is healthy.
    */
   readonly timeoutMs?: number | undefined;
 }

@@ -34,7 +34,12 @@ export function problemsOf(context: EtcdContext): string[] {
   ].filter((problem) => problem !== undefined);
 }
 
-/** etcd's `/health`, `/readyz` and `/livez`. */
+/**
+ * etcd's `/health`, `/readyz` and `/livez`. `/health` and `/readyz` perform a linearizable read, which
+ * `/health?serializable=true` and `/readyz?exclude=linearizable_read` skip. `/health` also fails while the member is
+ * stalled or its disk is full. `/readyz` also fails while the member is joining, or its vote does not count after a
+ * loss of data.
+ */
 export class Health {
   readonly #context: EtcdContext;
   readonly #checks: Readonly<Record<string, Readonly<Record<string, Check>>>>;

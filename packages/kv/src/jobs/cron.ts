@@ -10,6 +10,7 @@ import { CronScheduler } from './cron-scheduler.js';
 import { newRecord, type Schedule } from './plan.js';
 import { cronPrefix } from './records.js';
 
+/** Consecutive runs of a job can share a `token`. */
 export interface CronContext extends JobContext {
   /** Identifies the run. It is the same for all attempts, on all instances. */
   readonly scheduledAt: Date;
@@ -24,15 +25,28 @@ export interface CronOptions {
   readonly ifInterrupted?: 'retry' | 'skip' | undefined;
   /** How many times a failed run is retried. The delay doubles from one second to one minute. Default 3. */
   readonly retries?: number | undefined;
-  /** Milliseconds after which an attempt's signal aborts and the attempt has failed. Default: no limit. */
+  /**
+   * Milliseconds after which an attempt's signal aborts with `RAFT_TIMEOUT` and the attempt has failed. The job then
+   * has 2 s to stop before the next attempt can start. If it keeps running, the next attempt gets a higher fencing
+   * token, except with `overlap`, where concurrent attempts share one token. Default: no limit.
+   */
   readonly runTimeoutMs?: number | undefined;
-  /** Starts a run even if earlier ones are unfinished, up to 100 at a time. Default false. */
+  /** Starts a run even if earlier ones are unfinished, up to 100 at a time, all on one instance. Default false. */
   readonly overlap?: boolean | undefined;
-  /** Catches up on the latest run that was missed during downtime or an earlier run. Default true. */
+  /**
+   * Catches up on the latest run that was missed during downtime or an earlier run. With false, a run that cannot start
+   * within 5 s of its time is skipped. Default true.
+   */
   readonly catchUp?: boolean | undefined;
-  /** Milliseconds after which the run of an instance that has died is taken over. At least 100. Default 10,000. */
+  /**
+   * Milliseconds after which the run of an instance that has died is taken over. The job can pause for this long after
+   * a crash, so lower it for a job that runs every few seconds. At least 100. Default 10,000.
+   */
   readonly ttlMs?: number | undefined;
-  /** Receives each error of the job, and errors that keep this instance from running it. Default: logs a warning. */
+  /**
+   * Receives each error of the job, abandoned runs, and errors that keep this instance from running it. Default: logs a
+   * warning.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
@@ -45,11 +59,18 @@ export interface CronJob {
   /**
    * Retires the job on all instances, until one of them registers it again. Neither aborts nor waits for a run in
    * progress, so the job may await it. Rejects like a write if the cluster is unavailable.
+   *
+   * It cancels requested runs and all retries: a run that fails or is interrupted does not start again, even if the job
+   * resumes. Instances that still have the job log `job_removed`. For seven days, the cluster remembers which times
+   * have run, so they do not repeat if the job is registered again.
    */
   readonly remove: () => Promise<void>;
   /**
    * Adds one run, which starts on some instance under the job's usual rules. Resolves once the request is stored.
    * Rejects like a write, and with `RAFT_INVALID_ARGUMENT` if the job was removed.
+   *
+   * Its `scheduledAt` is unique and near the time of the request. Rejects with `RAFT_OVERLOADED` if the job has 100
+   * unfinished runs. A `runNow` or `remove` that waits 30 s behind others for the same job rejects with `RAFT_TIMEOUT`.
    */
   readonly runNow: () => Promise<void>;
 }

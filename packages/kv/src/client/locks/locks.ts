@@ -13,6 +13,11 @@ import type { Revoker } from '../leases/revoker.js';
 import type { Shutdown } from '../shutdown.js';
 import { abortedError } from '../signals.js';
 
+/**
+ * Work that runs under a lock. It must stop when `signal` aborts or `isHeld()` returns false. Jobs and other callbacks
+ * run in the `AsyncLocalStorage` context in which they were registered. Codecs and schemas must not depend on that
+ * context.
+ */
 export type Job<Result> = (context: JobContext) => Result | PromiseLike<Result>;
 
 export interface LockOptions {
@@ -22,7 +27,11 @@ export interface LockOptions {
   readonly timeoutMs?: number | undefined;
   /** Cancels the wait, or aborts the job's signal. The lock is held until the job ends. */
   readonly signal?: AbortSignal | undefined;
-  /** How many callers may hold the lock at a time. All of them should pass the same number. Default 1. */
+  /**
+   * How many callers may hold the lock at a time, at most 1000. All of them should pass the same number. If the numbers
+   * differ, as they can during a deploy, the lowest number among the current holders and the next caller applies.
+   * Default 1.
+   */
   readonly permits?: number | undefined;
 }
 
@@ -31,6 +40,11 @@ export interface LockHandle extends JobContext {
   /**
    * Aborts `signal` and releases the lock. Later calls wait for the first. It never rejects: a lock that was lost, or
    * that could not be released and is left to expire, is logged as a warning.
+   *
+   * To avoid waiting for a commit, write `void lock.release()`. The release then shares a commit with the client's next
+   * call, even if that call takes the same lock again. Until then, another client's `tryWithLock` still finds the lock
+   * taken. Close the cluster before the process exits, or a release that has not been sent leaves the lock held until
+   * its TTL ends.
    */
   readonly release: () => Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

@@ -22,10 +22,13 @@ import type { WatchCursor } from '../watches/watch-cursor.js';
 export interface MirrorOptions {
   /**
    * Called after each revision is applied, with its changes. The initial contents are not reported. If the mirror had
-   * to list the keys again, one call reports the difference between the old and the new contents.
+   * to list the keys again, one call reports the difference between the old and the new contents. It is not awaited.
    */
   readonly onChange?: ((changes: readonly KvChange[]) => void) | undefined;
-  /** Called when the mirror fails to open or update, or `onChange` throws or rejects. Default: a warning to the client's `logger`. */
+  /**
+   * Called when the mirror fails to open or update, or `onChange` throws or rejects. Default: a warning to the client's
+   * `logger`. During an outage, it is called each time that `timeoutMs` passes.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
    * An update fails if no server responds for this many milliseconds. Default 60,000. If it is set without `onError`, a
@@ -45,7 +48,7 @@ export interface KvMirror extends Iterable<MirrorItem> {
   /** Takes the whole key, including the prefix. */
   get(key: Bytes): MirrorItem | undefined;
   /**
-   * Resolves once the mirror includes every change up to `revision`, such as a write's revision. Rejects with
+   * Resolves once the mirror includes every change up to `revision`, such as any write's revision. Rejects with
    * `RAFT_TIMEOUT` after `timeoutMs`, by default the client's, with `RAFT_ABORTED` if the mirror has stopped, and with
    * `RAFT_HISTORY_CHANGED` if the leader reports that this cluster has not issued the revision.
    */
