@@ -86,7 +86,7 @@ export async function testInstalls(directory, env) {
   shell(clone, `${test} packages/storage-memory`);
 
   const printed = shell(clone, block('README.md', 'pack:all'));
-  writeFileSync(join(directory, 'counter/counter.ts'), block('README.md', 'defineStateMachine'));
+  writeFileSync(join(directory, 'counter/counter.ts'), block('README.md', 'defineTables'));
   assert.equal(shell(join(directory, 'counter'), 'node counter.ts'), '5\n');
 
   /** @param {string} name */

@@ -7,6 +7,8 @@ import { root } from '../repo/files.js';
 const source = `
 import { createNode, defineTables, startNode, table } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
+import type { CloseOptions, Cluster, ClusterConnection, ConnectOptions, CronJob, CronOptions, JoinOptions } from '@raft/embedded';
+import type { ElectionOptions, IncrementOptions, JsonOptions, KvClient, LeaseOptions, LockOptions, MirrorOptions, OnceOptions, SetOptions } from '@raft/kv';
 import { connect } from '@raft/service';
 // The types of Node.js take seconds to load, and only this one matters here.
 declare global { interface URL { href: string } }
@@ -49,26 +51,31 @@ await cluster.app./*example*/read(['all']);
 cluster.app./*example*/subscribe(['all'], () => {});
 await cluster.kv./*text*/get('key');
 await cluster.kv./*text*/set('key', 'value');
+export type Documented = [
+  Cluster, ClusterConnection, ConnectOptions, CloseOptions, JoinOptions, CronJob, CronOptions, KvClient, ElectionOptions,
+  LeaseOptions, LockOptions, MirrorOptions, OnceOptions, JsonOptions<unknown>, IncrementOptions, SetOptions,
+];
 `;
 
+// The file exists only in memory. Its imports resolve to the built declarations.
+const file = join(root, 'examples/hover.ts').replaceAll('\\', '/');
+const readFile = (path: string): string | undefined => (path === file ? source : ts.sys.readFile(path));
+const service = ts.createLanguageService({
+  ...ts.sys,
+  useCaseSensitiveFileNames: () => ts.sys.useCaseSensitiveFileNames,
+  getScriptFileNames: () => [file],
+  getScriptVersion: () => '1',
+  getScriptSnapshot: (path) => ts.ScriptSnapshot.fromString(readFile(path) ?? ''),
+  getCompilationSettings: () => ({
+    module: ts.ModuleKind.NodeNext,
+    lib: ['lib.esnext.d.ts'],
+    types: [],
+    strict: true,
+  }),
+  getDefaultLibFileName: ts.getDefaultLibFilePath,
+});
+
 it('an editor shows a description for the common calls and options', () => {
-  // The file exists only in memory. Its imports resolve to the built declarations.
-  const file = join(root, 'examples/hover.ts').replaceAll('\\', '/');
-  const readFile = (path: string): string | undefined => (path === file ? source : ts.sys.readFile(path));
-  const service = ts.createLanguageService({
-    ...ts.sys,
-    useCaseSensitiveFileNames: () => ts.sys.useCaseSensitiveFileNames,
-    getScriptFileNames: () => [file],
-    getScriptVersion: () => '1',
-    getScriptSnapshot: (path) => ts.ScriptSnapshot.fromString(readFile(path) ?? ''),
-    getCompilationSettings: () => ({
-      module: ts.ModuleKind.NodeNext,
-      lib: ['lib.esnext.d.ts'],
-      types: [],
-      strict: true,
-    }),
-    getDefaultLibFileName: ts.getDefaultLibFilePath,
-  });
   expect(service.getSemanticDiagnostics(file).map(({ messageText }) => messageText)).toEqual([]);
   const lacking = [...source.matchAll(/[\w.]*\/\*(\w+)\*\/\w+/g)].filter(({ 0: name, 1: needed, index }) => {
     const { documentation, tags = [] } = service.getQuickInfoAtPosition(file, index + name.length - 1) ?? {};
@@ -76,4 +83,20 @@ it('an editor shows a description for the common calls and options', () => {
     return text.split(' ').length < 6 || (needed === 'example' && !tags.some((tag) => tag.name === 'example'));
   });
   expect(lacking.map(([name]) => name)).toEqual([]);
+});
+
+// The manual has no list of these methods, so their comments are the only reference.
+it('every method and option of a cluster and its key-value client has a description', () => {
+  const program = service.getProgram()!;
+  const checker = program.getTypeChecker();
+  const list = program.getSourceFile(file)!.statements.find(ts.isTypeAliasDeclaration)!.type as ts.TupleTypeNode;
+  const members = list.elements.flatMap((type) =>
+    checker
+      .getPropertiesOfType(checker.getTypeFromTypeNode(type))
+      // Private fields and symbols.
+      .filter(({ name }) => !/^(#|__)/.test(name))
+      .map((member) => ({ name: `${type.getText()}.${member.name}`, text: member.getDocumentationComment(checker) })),
+  );
+  expect(members.map(({ name }) => name)).toContain('KvClient.withLock');
+  expect(members.filter(({ text }) => text.length === 0).map(({ name }) => name)).toEqual([]);
 });

@@ -1,20 +1,13 @@
-// Follows the NestJS recipe of docs/coordination/nestjs-and-pino.md.
+// Installs NestJS, which is not a dependency of the workspace, and compiles and runs examples/nestjs with it.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { launch } from '../process/support/programs.js';
+import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
-import { blocksOf } from './documents.js';
 import { installFromBuild } from './install.js';
-
-const appModule = `
-import { Module } from '@nestjs/common';
-import { ClusterModule } from './cluster.module.js';
-@Module({ imports: [ClusterModule] })
-export class AppModule {}
-`;
 
 const compilerOptions = {
   target: 'esnext',
@@ -31,7 +24,7 @@ test.for([
   { version: 11, type: 'commonjs', typescript: 5 },
   { version: 12, type: 'module', typescript: 7 },
 ])(
-  'the recipe works with NestJS $version as $type',
+  'the example works with NestJS $version as $type',
   { timeout: 600_000 },
   async ({ version, type, typescript }, context) => {
     if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
@@ -42,9 +35,9 @@ test.for([
     };
     await writeFile(join(cwd, 'package.json'), JSON.stringify({ type }));
     await writeFile(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-    await writeFile(join(cwd, 'app.module.ts'), appModule);
-    for (const { file, text } of blocksOf('docs/coordination/nestjs-and-pino.md')) {
-      if (file !== undefined) await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
+    for (const file of ['app.module.ts', 'cluster.module.ts', 'main.ts']) {
+      const text = read(`examples/nestjs/src/${file}`);
+      await writeFile(join(cwd, file), text.replace('?? 3000)', "?? 3000, '127.0.0.1')"));
     }
     const nest = ['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}@${version}`).join(' ');
     await shell(`npm install ${nest} typescript@${typescript} @types/node@26 --prefer-offline --no-audit --no-fund`);

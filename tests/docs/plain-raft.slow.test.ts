@@ -1,4 +1,5 @@
 // Follows docs/library/plain-raft.md: its files, and every line of its shell blocks in order.
+// way-in.long.test.ts runs the install.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -16,7 +17,8 @@ const filesIn = (text: string): Record<string, string> =>
 
 /** Returns the shell commands, and the sentences that tell the reader to stop a server, in the order of the page. */
 function stepsIn(text: string): string[] {
-  const matches = [...text.matchAll(/^```sh\n([^]*?)\n```$|[Ss]top server \d with Ctrl\+C/gm)];
+  const afterInstall = text.slice(text.indexOf('## Write the state machine'));
+  const matches = [...afterInstall.matchAll(/^```sh\n([^]*?)\n```$|[Ss]top server \d with Ctrl\+C/gm)];
   return matches.flatMap(([sentence, commands]) => commands?.split('\n') ?? [sentence]);
 }
 

@@ -101,7 +101,7 @@ it('every test file that the docs mention exists', () => {
 
 it('only the page about installing imports the name of the install from Git', () => {
   const pages = repositoryFiles().filter((path) => path.endsWith('.md') && path !== 'docs/library/installing.md');
-  expect(pages).toContain('docs/coordination/cron.md');
+  expect(pages).toContain('docs/coordination/locks.md');
   expect(pages.filter((path) => /\b(from|import|require)[ (]+['"`]raft-for-typescript/.test(read(path)))).toEqual([]);
 });
 

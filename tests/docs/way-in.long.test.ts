@@ -1,4 +1,4 @@
-// Follows the five pages under "Start here" in docs/README.md, in one application that is installed from real tarballs.
+// Follows the tutorials under "Start here" in docs/README.md, in applications that are installed from real tarballs.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -25,7 +25,7 @@ async function stop(programs: readonly RunningProgram[]): Promise<void> {
   for (const { ended } of programs) expect(await ended).toMatchObject({ code: 0 });
 }
 
-test('the first five pages work as typed', { timeout: 900_000 }, async (context) => {
+test('the tutorials on tables work as typed', { timeout: 900_000 }, async (context) => {
   if (!isLong) context.skip('packs every package and installs from npm; use pnpm test:long');
   const folder = temporaryDirectory();
   const cwd = join(folder, 'my-app');
@@ -53,10 +53,10 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run`);
   await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 
-  const [archiving, first, edited, rolledBack, history, query, backup, restored, accept] = blocks
+  const [first, edited, rolledBack, query, backup, restored] = blocks
     .filter(({ path, language }) => path.endsWith('running-a-service.md') && language === 'sh')
     .map(({ text }) => text);
-  const [exports, archive] = archiving!.split('\n');
+  const [exports] = first!.split('\n');
   const type = async (commands: string | undefined): Promise<string> => {
     if (commands === undefined) expect.unreachable('the page lacks a block');
     const output = await shell(cwd, `${exports}\n${commands}`);
@@ -64,10 +64,7 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
     return output;
   };
   const servers = ids.map((id) => start('server.ts', id));
-  const archiver = stopAfterTest(
-    launch('/bin/sh', ['-c', `${exports}\n${archive!.replace('npx ', 'exec node_modules/.bin/')}`], { cwd }),
-  );
-  await archiver.says(/saved/);
+  await type('npx raft-client members wait');
   await type(first);
 
   async function deploy(file: string, from: string, to: string): Promise<void> {
@@ -85,9 +82,6 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await type(edited);
   await deploy('v1.ts', after, before);
   await type(rolledBack);
-  await expect
-    .poll(() => type(history), { timeout: 60_000 })
-    .toContain('"before":{"dollars":5},"after":{"dollars":11}');
 
   await deploy('server.ts', './v1.ts', './v2.ts');
   await expect.poll(() => type('npx raft-client status'), { timeout: 60_000 }).toContain('version 2 is active');
@@ -98,6 +92,18 @@ test('the first five pages work as typed', { timeout: 900_000 }, async (context)
   await shell(cwd, 'mv data data.old');
   await Promise.any(ids.map((id) => start('server.ts', id, 'monday.backup').says(/backup_restored/)));
   await type(restored);
-  expect(await archiver.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('archive accept') });
-  await type(accept);
+});
+
+test('Plain Raft installs every package that it uses', { timeout: 900_000 }, async (context) => {
+  if (!isLong) context.skip('packs every package and installs from npm; use pnpm test:long');
+  const folder = temporaryDirectory();
+  const cwd = join(folder, 'stock');
+  const [install, ...blocks] = blocksOf('docs/library/plain-raft.md');
+  await shell(root, install!.text.replaceAll('../', `${folder}/`));
+  for (const { file, text } of blocks) if (file) await writeFile(join(cwd, file), text);
+  const { devDependencies } = JSON.parse(read('package.json')) as { devDependencies: Record<string, string> };
+  const tools = ['vitest', 'typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
+  await shell(cwd, `npm install ${tools.join(' ')} && npx vitest run && node_modules/.bin/raft-client --help`);
+  // plain-raft.slow.test.ts runs the servers. The compiler finds any import that is missing here.
+  await shell(cwd, 'npx tsc --init && npx tsc --allowImportingTsExtensions --noEmit --types node');
 });

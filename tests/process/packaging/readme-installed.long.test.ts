@@ -64,6 +64,6 @@ test("the README's state machine runs with the three packages that it installs",
   expect(await shell(cwd, 'echo node_modules/*/*')).toBe(
     'node_modules/@raft/core node_modules/@raft/storage-memory node_modules/@raft/transport-memory\n',
   );
-  await writeFile(join(cwd, 'counter.ts'), blockWith('defineStateMachine'));
+  await writeFile(join(cwd, 'counter.ts'), blockWith('defineTables'));
   expect(await shell(cwd, 'node counter.ts')).toBe('5\n');
 });

@@ -2,6 +2,10 @@
 // their own deadlines. The callers of one lock normally use the same TTL, so each lock is delayed for the TTL of its
 // next holder, as if the previous one had crashed when the earlier cluster stopped or, if that is unknown, when this one began.
 //
+// A new cluster waits for the caller's TTL, but for at least 10 s and at most 60 s. A healed cluster waits for the longest
+// of three times: the caller's TTL, up to 60 s; the longest TTL that any of its locks has had, up to 10 s; and the full TTL
+// of each client that was holding or waiting for this lock, unless that client has reconnected. Timeout errors mention the delay.
+//
 // The only replicated state is the marker, an ordinary lease on the lock `__recovery`, whose remaining time tells the
 // time since then. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
 // it, so it cannot make replicas diverge.
