@@ -3,6 +3,18 @@ import type { Change, InitialState, RaftOptions } from '@raft/core/consensus';
 import type { BoundName, Bounds } from './bounds.js';
 import type { bugs } from './bugs.js';
 
+// Besides the rules of the paper, the scenarios cover full disks, true and false reports of a lost connection, two
+// voters, quiescence, a corrupt snapshot, an outdated disk, and leaders that step down while members remember a slow
+// command. They lose each member's disk during joint consensus, and any one disk at any moment of each kind of
+// founding.
+//
+// Messages and disk writes complete in the order in which they started, unless the bounds `losses` and `delays` allow
+// otherwise. In `every-order`, both are unlimited. Only `duplicate-reads` delivers a message twice, and only `--deep`
+// handles two events in one step.
+//
+// No scenario has an empty founder that cannot know that it had a cluster. It has the same disk, settings and messages
+// as on a first start, when it must found one.
+
 export interface Scenario {
   /** Nodes are numbered from 1, voters first. */
   readonly voters: readonly NodeId[];

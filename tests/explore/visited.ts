@@ -5,7 +5,12 @@ import { Hash } from './values.js';
 /** Each slot holds the two halves of a state's hash, and its budget's ID plus one, or 0 if the slot is free. */
 const SLOT = 3;
 
-/** The states that the search has reached, in an open-addressing hash table. A `Set` holds only 16 million values. */
+/**
+ * The states that the search has reached, in an open-addressing hash table. A `Set` holds only 16 million values.
+ *
+ * States are compared by 64-bit hashes, after resetting backoff counters and statistics. A collision is unlikely, but
+ * would skip states.
+ */
 export class Visited {
   size = 0;
   #slots = new Int32Array(SLOT * 2 ** 16);

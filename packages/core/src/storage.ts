@@ -27,6 +27,8 @@ export interface Storage {
    *
    * A storage that breaks between calls, for example because its files were deleted, may report that to `onFailure`
    * until it is closed. The node then stops immediately instead of at its next write.
+   *
+   * A wrapper must pass `onFailure` through.
    */
   open(identity: StorageIdentity, onFailure?: (error: StorageError) => void): Promise<Restored>;
 

@@ -11,6 +11,9 @@ export interface ConnectionLimits {
   /**
    * Maximum concurrent client connections or streams; further ones are rejected. Default 4096. The open file limit of
    * the process can lower the effective maximum.
+   *
+   * Set it if the application opens many files after clients have connected, or runs transports in several worker
+   * threads.
    */
   readonly maxClients?: number;
   /**
@@ -32,6 +35,8 @@ export interface ConnectionLimits {
    * A peer connection is closed, and every group is notified, if nothing is received on it for this long. Idle
    * connections are pinged, with one ping for all groups. This also limits how long members wait for a leader that
    * is running a slow command. Default 3000.
+   *
+   * The peer is reported as down after it has been silent for between three quarters of this time and all of it.
    */
   readonly peerTimeoutMs?: number;
   /**

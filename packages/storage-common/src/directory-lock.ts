@@ -31,6 +31,10 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
  * Locks an existing directory until the returned function is called or the process exits. Calls `warn` if the lock
  * cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if this or another process has
  * already locked the directory.
+ *
+ * On Linux, that is the case without Unix sockets, or without both the `flock` command and socket files. Without Unix
+ * sockets and `flock`, it fails. A socket file locks the directory only within one machine, and stays after a crash
+ * until the next start.
  */
 export async function lockDirectory(directory: string, warn: (message: string) => void): Promise<Release> {
   return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory, warn);

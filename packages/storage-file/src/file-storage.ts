@@ -58,6 +58,14 @@ export interface FileStorageOptions {
  * that arrive while a write is in flight are written together with one fsync (group commit). Throws
  * `InvalidArgumentError` for invalid options.
  *
+ * It writes the log on a dedicated thread and snapshots on another, so neither snapshots nor a busy thread pool delay
+ * commits. On Deno, one thread does both, and without threads, it uses the pool. All directories in the process share
+ * these threads, so one slow disk delays the others.
+ *
+ * It leaves the last 4 MiB of the disk free. If directories cannot be fsynced, it relies on the file system to keep new
+ * files. If another process holds a file, it waits up to 2 s to rename or replace it and then fails, whereas a failed
+ * deletion is only retried later.
+ *
  * @example
  * ```ts
  * import { fileStorage } from '@raft/storage-file';

@@ -63,11 +63,17 @@ export interface ManagedLevelDatabase extends LevelDatabase {
   /**
    * Deletes a group's log, vote and snapshot, atomically and durably. Resolves to false if the group does not exist.
    * Rejects with `RAFT_STORAGE_IN_USE` while the group is open.
+   *
+   * Appends of other groups wait for the deletion.
    */
   deleteGroup(groupId: GroupId): Promise<boolean>;
 }
 
-/** Stores multiple groups of one node in a shared database. Throws {@link InvalidArgumentError} for invalid options. */
+/**
+ * Stores multiple groups of one node in a shared database. Throws {@link InvalidArgumentError} for invalid options.
+ *
+ * If several groups write faster than the database can reclaim space, it delays each large append by up to 100 ms.
+ */
 export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabase {
   const shared = new SharedDatabase(options);
   return {
@@ -79,6 +85,12 @@ export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabas
 
 /**
  * Stores one group in a dedicated database. Throws {@link InvalidArgumentError} for invalid options.
+ *
+ * LevelDB uses the thread pool of Node.js, so raise `UV_THREADPOOL_SIZE` if the application uses it heavily. Entries
+ * and snapshots share one write-ahead log, so a snapshot can double the write latency on a disk with slow fsyncs.
+ *
+ * The volume must be able to fsync directories. If it does not report its free space, the backend warns, and stops if
+ * the disk fills up.
  *
  * @example
  * ```ts

@@ -15,7 +15,11 @@ export interface GrpcLimits extends ConnectionLimits {
    * maximum are 65,535.
    */
   readonly maxHeaderBytes?: number;
-  /** Maximum bytes of unread responses per client. Exceeding it closes the connection. Default 64 MiB. */
+  /**
+   * Maximum bytes of unread responses per client. Exceeding it closes the connection. Default 64 MiB.
+   *
+   * Unary methods have no backpressure, so beyond this limit, their responses of over 4 KiB are replaced with errors.
+   */
   readonly maxClientReplyBytes?: number;
 }
 

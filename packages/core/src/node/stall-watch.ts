@@ -22,7 +22,12 @@ export function isDiskStall(error: unknown): boolean {
   return error instanceof StorageError && (error.cause as { code?: unknown } | undefined)?.code === 'ETIMEDOUT';
 }
 
-/** Reports storage calls that do not return. They never fail for that reason, because a hung volume can come back. */
+/**
+ * Reports storage calls that do not return. They never fail for that reason, because a hung volume can come back.
+ *
+ * A node with a custom `clock` is not watched. A volume that also blocks writes to the page cache, as `fsfreeze` does,
+ * can block the event loop, and then no warning is logged.
+ */
 export class StallWatch {
   readonly #clock: Clock;
   readonly #logger: Logger;

@@ -33,6 +33,10 @@ export interface WorkObserver {
  *
  * Work runs synchronously until it has used up the budget, so a program that stays within it sees no queue. The rest is
  * done in slices, in order, between which the event loop runs. Slices use no timer, so they also run under fake timers.
+ *
+ * Reads, first results of subscriptions, reruns and a client's listeners each have their own queue and budget. Work
+ * after an `await` is not counted. Each group has its own queues too, so the delays of many busy groups add up, and can
+ * cause elections.
  */
 export class WorkQueue {
   readonly #clock: Clock;

@@ -7,6 +7,13 @@ import { History, type HistoryLimits, type PlainTail } from './history.js';
 //   recent history   uint8 format | float64 the revision after which the changes are complete |
 //                    uint32 number of changes | changes | the key and value of each change
 //   change           float64 revision | uint32 bytes of the key | uint32 bytes of the key and the value | uint8 flags
+//
+// The first case that applies decides which changes a snapshot includes:
+//
+// - The cluster has used a semaphore, etcd's API or `commandVersion: 2`: the whole watch history.
+// - An early snapshot: the changes of all entries in the log. It is skipped if they exceed 32 MiB.
+// - The cluster runs a definition beside the store: the latest 8 MiB of changes.
+// - Any other snapshot: at most the changes of the latest write.
 
 const format = 1;
 const headerBytes = 13;

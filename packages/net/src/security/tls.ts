@@ -11,6 +11,7 @@ export interface TlsConfig {
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** This side's certificate, followed by any intermediate certificates. A transport always needs one. */
   readonly cert?: string | Uint8Array | undefined;
+  /** The private key of `cert`. It must not be encrypted. */
   readonly key?: string | Uint8Array | undefined;
   /**
    * Certificate revocation lists. The other side is refused if a certificate in its chain is revoked, or if a CA in that

@@ -6,6 +6,8 @@ const urgentShare = 15 / 16;
 /**
  * The calls of one connection that wait for other calls, such as watches and lock requests. If they could fill the
  * connection, the write or unlock that they wait for would never be read.
+ *
+ * Further ones fail with `RAFT_OVERLOADED`, which `KvClient` retries, for a watch until the call's timeout.
  */
 export class WaitingCalls {
   readonly #maxCalls: number;

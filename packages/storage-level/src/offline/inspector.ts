@@ -47,6 +47,10 @@ export interface InspectOptions {
  * Opens a stopped node's data directory for offline tools and completes any interrupted repair or recovery. Works on a
  * copy inside the directory, which `close` removes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if the directory
  * is in use, or `RAFT_STORAGE_IO` if it does not contain LevelDB storage.
+ *
+ * The file system must support hard links. If a repair loses the metadata of a group whose log was compacted, that
+ * group starts empty and waits for a leader. The directory then ignores `bootstrap`, so each group that is added later
+ * needs a voter on another node.
  */
 export async function inspectLevelStorage(options: InspectOptions): Promise<StorageInspector> {
   const { directory } = options;

@@ -62,11 +62,19 @@ export type DiskFault =
 export interface StorageAbilities {
   /** The storage is durable, and its world has `crash`. */
   readonly crash?: boolean;
-  /** The world has `fill` and `free`. */
+  /**
+   * The world has `fill` and `free`.
+   *
+   * Writes must then fail with `RAFT_STORAGE_FULL`, and change nothing.
+   */
   readonly fullDisk?: boolean;
   /** The world has `crash` and a `disk`, and every run of a case performs the same disk operations. */
   readonly faultyDisk?: boolean;
-  /** The world has `damage`, and the storage detects corrupt data. */
+  /**
+   * The world has `damage`, and the storage detects corrupt data.
+   *
+   * It must report `RAFT_STORAGE_CORRUPT`, and never return incorrect data.
+   */
   readonly damage?: boolean;
 }
 

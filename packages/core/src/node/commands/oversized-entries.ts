@@ -12,6 +12,9 @@ interface OversizedEntryHost {
  * Handles an entry that the transport drops for its size (`consensus/extensions/large-entries.ts`). A snapshot can replace an
  * applied entry, unless the application has turned snapshots off. Otherwise, if replication has stalled, another leader may
  * have to remove the entry.
+ *
+ * A command's message is about 100 bytes larger than the command. Without automatic snapshots, the follower stays
+ * behind until its limit is raised.
  */
 export function handleOversizedEntry(
   { appliedIndex, raft, steps }: OversizedEntryHost,

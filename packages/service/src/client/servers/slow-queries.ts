@@ -25,6 +25,10 @@ interface SuspectQuery {
  * cause, it blocks that leader too, and so would every further move and every later call. A query that has moved is
  * therefore a suspect until it runs fast, which after a real pause is immediately. A suspect does not leave a silent
  * server, and returns to the server that ran it last, which by then has lost any leadership that it had.
+ *
+ * A run is slow if it takes 400 ms or more, with a higher threshold on a slow link. Queries are identified by their
+ * first element, and all that are not arrays starting with a string count as one. A subscription whose first result was
+ * slow stays for 5 s at a server that has lost its leader.
  */
 export class SlowQueries {
   readonly #suspects = new Map<string, SuspectQuery>();

@@ -1,3 +1,4 @@
+/** The window stays between 256 KiB and 16 MiB. */
 const minBytes = 256 * 1024;
 const initialBytes = 1024 * 1024;
 const maxBytes = 16 * 1024 * 1024;

@@ -1,7 +1,9 @@
 import type { SimulationOptions } from '../node/options.js';
 
 export interface BatchOptions {
+  /** The first seed. */
   readonly from: number;
+  /** The number of seeds. */
   readonly seeds: number;
   /** The simulation level: whole nodes, or only their Raft cores, which is faster. Default: `node`. */
   readonly level?: 'node' | 'core' | undefined;
@@ -14,6 +16,7 @@ export interface BatchOptions {
    * out.
    */
   readonly workers?: number | undefined;
+  /** See {@link SimulationOptions.onlyFaults}. Requires `seeds: 1`. */
   readonly onlyFaults?: readonly number[] | undefined;
   /** See {@link SimulationOptions}. With a state machine or storage backend under test, all runs share the calling thread. */
   readonly stateMachine?: SimulationOptions['stateMachine'];

@@ -7,6 +7,8 @@ import type { BatchOptions } from './options.js';
 /**
  * Runs many seeds, stops at the first failure and reports how to reproduce it. Returns the exit code. Throws a
  * RangeError for invalid options.
+ *
+ * `print` receives each line of the report.
  */
 export function simulateMany(options: BatchOptions, print: (line: string) => void): Promise<number> {
   const startWorker = (): Worker => new Worker(new URL('worker.js', import.meta.url));

@@ -13,6 +13,9 @@ export type StartSnapshot = () => boolean;
  *
  * A snapshot that outlasts its turn keeps running, but the next one starts, so a hung state machine cannot stop the
  * compaction of other logs.
+ *
+ * A group's log can grow beyond its threshold while it waits. A snapshot for a caller, a follower or a full disk does
+ * not wait.
  */
 export class SnapshotTurns {
   readonly #clock: Clock;
