@@ -179,7 +179,7 @@ async function testNpm(cwd, version) {
 }
 
 function jestRecipes() {
-  const page = readFileSync(join(root, 'docs/coordination/testing-applications.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/library/development.md'), 'utf8');
   /** @param {RegExp} pattern */
   const find = (pattern) => {
     const match = pattern.exec(page);

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
@@ -9,6 +10,7 @@ import { blockOf, createApplication } from './application.js';
 import { blocksOf, sectionOf } from './documents.js';
 
 const recipes = 'docs/library/table-recipes.md';
+const application = read('examples/outbox/reminders.ts');
 
 const lineOf = (key: string, email = `${key}@example.com`, table?: string): string =>
   `${JSON.stringify({ table, key, row: { email } })}\n`;
@@ -73,15 +75,14 @@ test('the recipes import, correct, export and subscribe to rows on three servers
 });
 
 test('a backup that is restored into staging keeps its outbox, and sends nothing', async () => {
-  const application = blockOf('docs/library/time-and-alarms.md', 'reminders.ts');
-  const sendEmail = 'globalThis.sendEmail = async (to) => console.log(`sent to ${to}`);\n';
   const [restore] = blocksOf('', sectionOf('docs/operations/backups.md', '## Restore into staging'));
   const folder = temporaryDirectory();
   /** Appends code to the application, which ends it. */
   function instance(name: string, ending: string) {
     mkdirSync(join(folder, name));
     const code = application.replace('const { app, whileLeader } =', 'const { app, whileLeader, kv, close } =');
-    return createApplication({ 'reminders.ts': `${sendEmail}${code}${ending}\nawait close();` }, join(folder, name));
+    const files = { 'email.ts': read('examples/outbox/email.ts'), 'reminders.ts': `${code}${ending}\nawait close();` };
+    return createApplication(files, join(folder, name));
   }
   const backup = join(folder, 'monday.backup');
   await instance(
@@ -104,14 +105,13 @@ test('a backup that is restored into staging keeps its outbox, and sends nothing
 });
 
 test('an address that the provider rejects does not block the outbox', async () => {
-  const application = blockOf('docs/library/time-and-alarms.md', 'reminders.ts');
   const { type } = createApplication({
-    'reminders.ts': `globalThis.sendEmail = async (to) => {
+    'email.ts': `export async function sendEmail(to) {
       console.log(to);
       if (to === 'nobody') throw new Error('550 invalid recipient');
       if (to === 'bob') process.exit(0);
-    };
-    ${application}
+    }`,
+    'reminders.ts': `${application}
     for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, at]);`,
   });
   expect(await type('SEND_EMAIL=true node reminders.ts')).toBe('nobody\nada\nbob\n');

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { environment } from '../../../scripts/packages.mjs';
-import { blocksOf } from '../../docs/documents.js';
+import { blocksOf, sectionOf } from '../../docs/documents.js';
 import { installFromBuild, installRootPackage } from '../../docs/install.js';
 import { read } from '../../repo/files.js';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { isLong } from '../../support/tier.js';
 
-const page = 'docs/coordination/testing-applications.md';
+const page = 'docs/library/development.md';
 
 const typedSpec = `
 import * as consensus from 'raft-for-typescript/core/consensus';
@@ -46,7 +46,9 @@ test('the Vitest and Jest recipes pass, and exit', { timeout: 1_800_000 }, async
   await installFromBuild(cwd);
   // The typed test uses the install from Git, whose types resolve through `typesVersions`.
   await installRootPackage(cwd);
-  const [forVitest = '', command = '', config = ''] = blocksOf(page).map(({ text }) => text);
+  const [forVitest = '', command = '', config = ''] = blocksOf(page, sectionOf(page, '## Test with `joinCluster`')).map(
+    ({ text }) => text,
+  );
 
   await writeFile(join(cwd, 'app.test.mjs'), forVitest);
   const output = await shell(cwd, 'npx vitest run');

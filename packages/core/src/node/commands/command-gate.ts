@@ -36,7 +36,10 @@ interface Unsupported {
   error(): CommandVersionError;
 }
 
-/** A group of proposals that must keep their order. Each ordered session has a lane. The others are grouped by kind. */
+/**
+ * A group of proposals that must keep their order. Each ordered session has a lane, so `cluster.kv` and `cluster.app` do not delay
+ * each other. The others, such as etcd requests and lease renewals, are grouped by kind.
+ */
 type Lane = LogIndex | 'session' | 'named' | 'unnamed';
 
 function laneOf({ ordered, names, type }: Proposal): Lane {
@@ -53,6 +56,10 @@ const none: readonly Proposal[] = [];
  * Just after a start or an election, a member that seems to lack a command may only be late to report it, so the command
  * waits briefly. Other lanes pass it. Its own lane cannot, so the command is rejected sooner if it delays that lane.
  * The limits apply per term and not per command, or a stream of such commands would delay their lane again and again.
+ * If all members do run the new release, a caller that gets `RAFT_COMMAND_VERSION` after this wait can retry.
+ *
+ * A new command also waits for a version switch that is due, in a new cluster until its own timeout. And after a start, a node's
+ * first proposals wait up to one election timeout for the leader to record the commands of its definition.
  */
 export class CommandGate {
   /** When the next wait for a report ends; Infinity if there is none. */

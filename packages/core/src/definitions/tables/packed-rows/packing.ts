@@ -1,6 +1,7 @@
 import { isObject } from '../../../serializer/objects.js';
 
 // Which rows are worth keeping as records (`packed-rows.ts`). This affects only speed and memory, so members may disagree.
+// The rows of a custom codec are never packed.
 
 /** The first call that uses a packed row must parse it, which takes several times as long as copying it. These limits keep that short. */
 export const MAX_RECORD_LENGTH: number = 512;
