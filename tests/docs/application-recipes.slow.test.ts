@@ -1,4 +1,4 @@
-// Starts the manual's recipes for `joinCluster`, with the code, addresses and variables that the pages give. Each instance
+// Starts the manual's recipes for applications, with the code, addresses and variables that the pages give. Each instance
 // has its own network namespace and root directory. The only addition to the code is a write.
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -9,12 +9,13 @@ import { parse } from 'yaml';
 import { stop } from '../process/support/machines.js';
 import type { Machine, Network, Variables } from '../process/support/machines.js';
 import type { RunningProgram } from '../process/support/programs.js';
-import { manifestOf, page as kubernetes } from './kubernetes.js';
+import { read } from '../repo/files.js';
+import { blockOf } from './application.js';
+import { manifestOf, page as platforms } from './kubernetes.js';
 import type { Container } from './kubernetes.js';
 import { blockWith, distribute, edit, expectProtected, inlineCode, recipe } from './recipes.js';
 
-const machinesPage = 'docs/operations/application-on-machines.md';
-const platforms = 'docs/operations/application-on-other-platforms.md';
+const machinesPage = 'docs/operations/deploying-an-application.md';
 const three = [0, 1, 2];
 const polling = { interval: 1000, timeout: 60_000 };
 const secret = 'a-secret-for-the-recipes';
@@ -27,9 +28,12 @@ const compile = (code: string): string => ts.transpile(code, { target: ts.Script
 
 /** The web server that most recipes run, with further options for `joinCluster`. */
 function webServer(...options: string[]): string {
-  const code = blockWith('docs/operations/deploying-an-application.md', 'createServer');
+  const code = blockWith(machinesPage, 'createServer');
   return edit(code, 'joinCluster({', `joinCluster({ ${options.map((option) => `${option},`).join(' ')}`) + write;
 }
+
+/** The option without `completeDiscovery`, which only Kubernetes gets. */
+const ephemeral = (): string => inlineCode(platforms, 'ephemeral: true').split(',')[0]!;
 
 function startApp(machine: Machine, code: string, variables: Variables, command = 'node app.js'): RunningProgram {
   machine.write('app.js', code);
@@ -71,7 +75,8 @@ async function variablesOf({ env }: Container, machine: Machine): Promise<Variab
     if (valueFrom === undefined) variables[name] = value!;
     else {
       const { name: owner, key } = valueFrom.secretKeyRef;
-      const stored = await secretOf(machine, blockWith(kubernetes, `kubectl create secret generic ${owner} `));
+      const [line = ''] = blockWith(platforms, `kubectl create secret generic ${owner} `).split('\n');
+      const stored = await secretOf(machine, line);
       expect(stored.name).toBe(key);
       variables[name] = stored.value;
     }
@@ -80,7 +85,9 @@ async function variablesOf({ env }: Container, machine: Machine): Promise<Variab
 }
 
 function addPods(network: Network, replicas: number): Machine[] {
-  const [service, set] = [manifestOf('Service'), manifestOf('StatefulSet')].map(({ metadata }) => metadata.name);
+  const [service, set] = [manifestOf('Service', 'app-raft'), manifestOf('StatefulSet')].map(
+    ({ metadata }) => metadata.name,
+  );
   return Array.from({ length: replicas }, (_, n) => network.add(service!, `${set}-${n}.${service}`));
 }
 
@@ -91,7 +98,8 @@ for (const kind of ['StatefulSet', 'Deployment'] as const) {
       const { replicas, template } = manifestOf(kind).spec;
       const [container] = template.spec.containers;
       const pods = addPods(network, replicas);
-      const code = kind === 'Deployment' ? webServer(inlineCode(kubernetes, 'ephemeral: true')) : webServer();
+      const code =
+        kind === 'Deployment' ? webServer(inlineCode(platforms, 'ephemeral: true, completeDiscovery')) : webServer();
       const instances = await runEverywhere(pods, code, await variablesOf(container, pods[0]!));
       const { port, path } = container.readinessProbe.httpGet;
       await probe(pods[0]!, pods[1]!, port, path);
@@ -108,7 +116,10 @@ recipe('the Kubernetes archiver starts, and becomes ready', async (network) => {
   const variables = await variablesOf(container, archiver);
   const tables = blockWith('docs/operations/archive.md', 'export const shop');
   for (const pod of pods) pod.write('orders.js', compile(tables));
-  const code = webServer(inlineCode(kubernetes, 'clientTokens:'), "stateMachine: (await import('./orders.js')).shop");
+  const code = webServer(
+    inlineCode(platforms, 'clientTokens: { admin'),
+    "stateMachine: (await import('./orders.js')).shop",
+  );
   const shared = await variablesOf(template.spec.containers[0], archiver);
   await runEverywhere(pods, code, { ...shared, RAFT_TOKEN: variables['RAFT_TOKEN']! });
 
@@ -133,20 +144,55 @@ async function onFixedMachines(network: Network, third: string): Promise<void> {
 recipe('fixed machines start', (network) => onFixedMachines(network, webServer()));
 
 recipe('two machines and a small third start', (network) =>
-  onFixedMachines(network, blockWith(machinesPage, 'priority: 0') + write),
+  onFixedMachines(network, webServer(inlineCode(machinesPage, 'priority: 0'))),
 );
+
+recipe('the service of the tutorial starts with tokens, and survives the replacement of two disks', async (network) => {
+  const [tutorial, security] = ['docs/library/running-a-service.md', 'docs/operations/security.md'];
+  const [operator, ...machines] = [network.add(), ...three.map((at) => network.add(`host-${at + 1}`))];
+  const fileOf = (name: string): string => blockOf(tutorial, name).replaceAll(/127\.0\.0\.1:702(\d)/g, 'host-$1:7001');
+  let server = `${inlineCode(security, 'import { tokens')}\n${fileOf('server.ts')}`;
+  server = edit(server, 'transport: tcpTransport', 'transport');
+  server = edit(server, 'service: nodeService', inlineCode(security, 'service: '));
+  await operator.run(blockWith(security, 'for name in'));
+  operator.write('v1.ts', fileOf('v1.ts'));
+  operator.write('auth.ts', blockOf(security, 'auth.ts'));
+  operator.write('server.ts', server);
+  operator.write('client.ts', edit(fileOf('client.ts'), 'connect({', `connect({ ${inlineCode(security, 'token: ')},`));
+  distribute(operator, machines);
+
+  const membership = 'docs/operations/membership.md';
+  const start = (at: number): RunningProgram => machines[at]!.start(`node server.ts ${at + 1}`);
+  const wait = (): Promise<string> => operator.run(blockWith(membership, 'raft-client members wait'));
+  const servers = three.map(start);
+  await wait();
+  expect(await operator.run(inlineCode(security, 'APP_TOKEN='))).toBe('5\n');
+  await expectProtected(operator, 'host-1:7001', 'tcp');
+
+  // Node 1 keeps its settings, and node 2 becomes a joining node.
+  const listen = inlineCode(membership, 'listen: ');
+  machines[1]!.write('server.ts', edit(server, /bootstrap: \{.*?\}/.exec(server)![0], listen));
+  for (const at of [0, 1]) {
+    await stop(servers[at]!);
+    await machines[at]!.run('rm -r data');
+    start(at);
+    await wait();
+  }
+  await stop(servers[2]!);
+  expect(await operator.run(inlineCode(security, 'APP_TOKEN='))).toBe('10\n');
+});
 
 recipe('pm2 starts its workers', async (network) => {
   const machine = network.add();
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'];
   await promisify(execFile)('npm', ['install', 'pm2@7.0.4', '--prefix', machine.pathOf('/opt/pm2'), ...flags]);
-  const [ready, disconnect] = ['process.send', 'process.disconnect'].map((call) => inlineCode(machinesPage, call));
-  let code = webServer(inlineCode(machinesPage, 'shared: true'));
+  const [ready, disconnect] = ['process.send', 'process.disconnect'].map((call) => inlineCode(platforms, call));
+  let code = webServer(inlineCode(platforms, 'shared: true'));
   code = edit(code, 'hasStarted = true;', `hasStarted = true; ${ready};`);
   machine.write('app.js', edit(code, 'server.closeAllConnections();', `server.closeAllConnections(); ${disconnect};`));
-  const ecosystem = blockWith(machinesPage, '"exec_mode"');
+  const ecosystem = read('examples/deploy/ecosystem.json');
   machine.write('ecosystem.json', ecosystem);
-  const pm2 = machine.start(`/opt/pm2/node_modules/.bin/${inlineCode(machinesPage, 'pm2 start')} --no-daemon`);
+  const pm2 = machine.start(`/opt/pm2/node_modules/.bin/${inlineCode(platforms, 'pm2 start')} --no-daemon`);
   await pm2.says(/launched \(\d+ instances/);
   const { instances } = JSON.parse(ecosystem).apps[0] as { instances: number };
   await vi.waitFor(() => machine.run(`grep 'written ${instances}' .pm2/logs/*`), polling);
@@ -156,7 +202,7 @@ recipe('the Docker Compose services start', async (network) => {
   const host = network.add();
   await host.run(blockWith(platforms, '>> .env'));
   const [name, value = ''] = readFileSync(host.pathOf('.env'), 'utf8').trim().split('=');
-  const file = edit(blockWith(platforms, 'x-app:'), `\${${name}:?}`, value);
+  const file = edit(read('examples/deploy/compose.yaml'), `\${${name}:?}`, value);
   const { services } = parse(file, { merge: true }) as { services: Record<string, { environment: Variables }> };
   const machines = Object.keys(services).map((service) => network.add(service));
   await expectCluster(
@@ -166,11 +212,11 @@ recipe('the Docker Compose services start', async (network) => {
 
   const replicas = three.map(() => network.add('app'));
   const variables = { ...services['app1']!.environment, ...(parse(inlineCode(platforms, 'DISCOVER: ')) as Variables) };
-  await runEverywhere(replicas, webServer(inlineCode(platforms, 'ephemeral: true')), variables);
+  await runEverywhere(replicas, webServer(ephemeral()), variables);
 });
 
 recipe('the Fly.io Machines start on their private IPv6 network', async (network, { skip }) => {
-  const toml = blockWith(platforms, 'kill_timeout');
+  const toml = read('examples/deploy/fly.toml');
   const settings = Object.fromEntries(
     [...toml.matchAll(/^(\w+) = "?([^"\n]+)/gm)].map(([, key, value]) => [key, value]),
   );
@@ -191,7 +237,7 @@ recipe('the ECS tasks start', async (network) => {
   const DISCOVER = inlineCode(platforms, 'SERVICE.NAMESPACE');
   const tasks = three.map(() => network.add(DISCOVER.split(':')[0]!));
   const variables = { DISCOVER, [inlineCode(platforms, 'CLUSTER_TOKEN')]: secret };
-  await runEverywhere(tasks, webServer(inlineCode(platforms, 'ephemeral: true')), variables);
+  await runEverywhere(tasks, webServer(ephemeral()), variables);
 });
 
 /** What "Production" in docs/coordination/getting-started.md prescribes. */
@@ -209,7 +255,7 @@ recipe('the Next.js instrumentation starts', async (network) => {
 
 recipe('a serverless function connects', async (network) => {
   const RAFT_TOKEN = 'a-token-for-the-function';
-  const code = webServer(inlineCode(platforms, 'clientTokens:'));
+  const code = webServer(inlineCode(platforms, 'clientTokens: { write'));
   await runEverywhere(addInstances(network), code, { ...production, RAFT_TOKEN });
   const client = compile(blockWith(platforms, 'connectCluster(')) + write;
   await startApp(network.add(), client, { DISCOVER: production.DISCOVER, RAFT_TOKEN }).says(/^written 4$/m);

@@ -1,4 +1,4 @@
-// Compares the manifests in docs/operations/application-on-kubernetes.md with each other, and with the web server that
+// Compares the manifests in examples/deploy/kubernetes with each other, and with the web server that
 // they run. web-server.long.test.ts runs a rollout of the Deployment.
 import { describe, expect, it } from 'vitest';
 import { read } from '../repo/files.js';
@@ -7,7 +7,7 @@ import { dataVolumeOf, manifestOf, page, valueOf } from './kubernetes.js';
 
 const serverPage = 'docs/operations/deploying-an-application.md';
 const server = blocksOf(serverPage)[0]!.text;
-const service = manifestOf('Service');
+const service = manifestOf('Service', 'app-raft');
 
 it('the Service lists the address of every pod, even before it is ready', () => {
   expect(service.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
@@ -89,7 +89,7 @@ it('the archiver runs alone on its own volume, and connects to the StatefulSet w
   expect(valueOf(container, 'RAFT_PEERS')).toBe(pods.join());
 
   const { name, mountPath } = container.volumeMounts[0]!;
-  const claimName = manifestOf('PersistentVolumeClaim').metadata.name;
+  const claimName = manifestOf('PersistentVolumeClaim', 'archive').metadata.name;
   expect(archiver.template.spec.volumes).toEqual([{ name, persistentVolumeClaim: { claimName } }]);
   const command = (action: string) => ['node_modules/.bin/raft-client', 'archive', action, `${mountPath}/archive`];
   expect(container).toMatchObject({

@@ -1,7 +1,10 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { blocksOf } from './documents.js';
+import { read, root } from '../repo/files.js';
 
-export const page = 'docs/operations/application-on-kubernetes.md';
+export const page = 'docs/operations/platforms.md';
+const folder = 'examples/deploy/kubernetes';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -52,17 +55,15 @@ interface Manifest<Kind extends keyof Specs> {
   readonly spec: Specs[Kind];
 }
 
-/** Returns the page's first manifest of that kind, and with that name if one is given. Throws if any YAML on the page is invalid. */
-export function manifestOf<Kind extends keyof Specs>(kind: Kind, name?: string): Manifest<Kind> {
-  const documents = blocksOf(page)
-    .filter(({ language }) => language === 'yaml')
-    .flatMap(({ text }) => parseAllDocuments(text));
+/** Returns the manifest of that kind, and with that name. Throws if any YAML in the folder is invalid. */
+export function manifestOf<Kind extends keyof Specs>(kind: Kind, name = 'app'): Manifest<Kind> {
+  const documents = readdirSync(join(root, folder)).flatMap((file) => parseAllDocuments(read(`${folder}/${file}`)));
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) throw error;
   const manifest = documents
     .map((document) => document.toJS() as Manifest<Kind>)
-    .find((each) => each.kind === kind && (name === undefined || each.metadata.name === name));
-  if (manifest === undefined) throw new Error(`${page} has no ${kind}`);
+    .find((each) => each.kind === kind && each.metadata.name === name);
+  if (manifest === undefined) throw new Error(`${folder} has no ${kind} named ${name}`);
   return manifest;
 }
 

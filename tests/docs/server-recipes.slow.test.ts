@@ -12,7 +12,6 @@ import { blocksOf, manual } from './documents.js';
 import { blockWith, distribute, edit, expectProtected, recipe } from './recipes.js';
 
 const readme = 'apps/server/README.md';
-const machinesPage = 'docs/operations/application-on-machines.md';
 const patient = { RAFT_TIMEOUT: '60s' };
 const isServer = (line: string): boolean => /^(\.\/)?raft-server --/.test(line);
 const flagOf = (line: string, name: string): string | undefined => new RegExp(`--${name} "?([^ "]+)`).exec(line)?.[1];
@@ -147,11 +146,11 @@ recipe("the configuration file of the server's README starts", async (network) =
 recipe('the systemd unit starts', async (network) => {
   const unit = read('apps/server/deploy/raft-server.service');
   const operator = network.add();
-  await operator.run(blockWith(machinesPage, 'openssl') + blockWith(machinesPage, 'raft-server token'));
+  await operator.run(blockWith(readme, 'raft-server token'));
   const sources: Variables = { '/etc/raft/cluster.token': 'cluster.token', '/etc/raft/clients': 'tokens' };
   for (const [at, name] of ['a', 'b', 'c'].entries()) {
     const machine = network.add(name);
-    machine.write('/etc/raft/raft.yaml', edit(blockWith(machinesPage, 'id: 1'), 'id: 1', `id: ${at + 1}`));
+    machine.write('/etc/raft/raft.yaml', edit(read('apps/server/deploy/raft.yaml'), 'id: 1', `id: ${at + 1}`));
     for (const [, credential, path = ''] of unit.matchAll(/^LoadCredential=(.+):(.+)$/gm)) {
       const content = path in sources ? readFileSync(operator.pathOf(sources[path]!)) : '\n';
       machine.write(`/run/credentials/raft-server.service/${credential}`, content);
@@ -190,7 +189,7 @@ recipe(
 // apps/server/test/kubernetes.long.test.ts follows the rest of the guide.
 recipe('the Kubernetes manifests start', async (network) => {
   const operator = network.add();
-  const install = linesOf(blockWith('docs/operations/raft-server-on-kubernetes.md', 'raft-server certs'));
+  const install = linesOf(blockWith('docs/operations/platforms.md', 'raft-server certs'));
   await operator.run(install.filter((line) => !/^(cd|kubectl) /.test(line)).join('\n'));
   function addPod(file: string, name: string) {
     const pod = podOf(file);

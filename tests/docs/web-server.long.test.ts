@@ -28,6 +28,7 @@ const application = `{
   request.resume().on('end', async () => response.end(await write()));
 }`;
 
+const serverPage = 'docs/operations/deploying-an-application.md';
 let cwd: string;
 
 beforeAll(async () => {
@@ -38,12 +39,8 @@ afterAll(async () => rm(cwd, { recursive: true, force: true }));
 
 type Strings = Record<string, string>;
 
-/** Runs the first code block that contains `part`. */
-function run(part: string, port: number, index: number, edits: Strings = {}, variables: Strings = {}): RunningProgram {
-  const blocks = ['docs/operations/deploying-an-application.md', 'docs/operations/application-on-machines.md'].flatMap(
-    (path) => blocksOf(path),
-  );
-  let code = blocks.find((block) => block.text.includes(part))?.text ?? '';
+function run(port: number, index: number, edits: Strings, variables: Strings): RunningProgram {
+  let code = blocksOf(serverPage)[0]!.text;
   for (const [from, to] of Object.entries({
     'joinCluster({': `joinCluster({ listen: '127.0.0.1:${port + index}',`,
     ...edits,
@@ -65,7 +62,7 @@ function start(port: number, index: number, edits: Strings = {}, variables: Stri
     "response.end('hello');": application,
     ...edits,
   };
-  const program = run('createServer', port, index, allEdits, variables);
+  const program = run(port, index, allEdits, variables);
   return { ...program, url: `http://127.0.0.1:${httpPort}` };
 }
 
@@ -76,8 +73,8 @@ const probe = ({ url }: Instance): Promise<number | 'down'> =>
   );
 
 /** Returns the inline code that starts with `prefix`, with which a recipe changes the server. */
-function inlineCode(prefix: string): string {
-  const spans = read(page).split('`');
+function inlineCode(prefix: string, path = page): string {
+  const spans = read(path).split('`');
   return spans.find((span) => span.startsWith(prefix)) ?? expect.unreachable(`no code starts with ${prefix}`);
 }
 
@@ -139,7 +136,7 @@ async function terminate(instance: Instance): Promise<void> {
   expect((await instance.ended).code).toBe(0);
 }
 
-/** Plays the part of Kubernetes for the page's Deployment. Its waits take a fifth of the time that the manifest sets. */
+/** Plays the part of Kubernetes for deployment.yaml. Its waits take a fifth of the time that the manifest sets. */
 class Pods {
   /** The pods that receive requests: ready, and not terminating. */
   readonly serving = new Map<number, Instance>();
@@ -244,7 +241,8 @@ it('keeps serving and loses no write in a rollout of the Deployment, or when all
 
 it('survives the crash of one of two servers with the third voter', async () => {
   const port = await freeBasePort();
-  const [a, b, third] = [start(port, 0), start(port, 1), run('priority: 0', port, 2)];
+  const priority = { 'directory:': `${inlineCode('priority: 0', serverPage)}, directory:` };
+  const [a, b, third] = [start(port, 0), start(port, 1), start(port, 2, priority)];
   await expect.poll(() => Promise.all([a, b].map(probe))).toEqual([200, 200]);
   a.kill('SIGKILL');
   await a.ended;

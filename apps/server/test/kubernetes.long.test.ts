@@ -10,11 +10,11 @@ import { freeBasePort } from '../../../tests/support/ports.js';
 import { environmentOf, mountedFiles, podOf, read } from './kubernetes-manifests.js';
 import type { Kustomization } from './kubernetes-manifests.js';
 
-// Runs the commands of docs/operations/raft-server-on-kubernetes.md. This file plays the part of Kubernetes: each container is a real process with
+// Runs the commands for raft-server in docs/operations/platforms.md. This file plays the part of Kubernetes: each container is a real process with
 // the command, environment and files from the manifests. Only paths and addresses are replaced.
 
 const root = join(import.meta.dirname, '../../..');
-const guide = readFileSync(join(root, 'docs/operations/raft-server-on-kubernetes.md'), 'utf8');
+const guide = readFileSync(join(root, 'docs/operations/platforms.md'), 'utf8');
 const five = ['raft-0', 'raft-1', 'raft-2', 'raft-3', 'raft-4'];
 const three = five.slice(0, 3);
 const timeoutMs = 60_000;
@@ -162,11 +162,17 @@ async function kubectl(args: readonly string[], settings: string): Promise<unkno
 
 /** Runs a shell block from a section of the guide. */
 async function follow(heading: string, block = 0, edit = (text: string): string => text): Promise<void> {
-  const section = guide.split('\n## ').find((text) => text.startsWith(`${heading}\n`)) ?? '';
+  const section = guide.split(/\n##+ /).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const text = [...section.matchAll(/```sh\n([^`]+)\n```/g)][block]?.[1];
   if (text === undefined) throw new Error(`the guide has no block ${block} under "${heading}"`);
   for (const line of edit(text)
     .replaceAll(/ #.*/g, '')
+    .replaceAll(/for pod in (.+); do (.+); done/g, (_, names: string, body: string) =>
+      names
+        .split(' ')
+        .map((name) => body.replaceAll('$pod', name))
+        .join('\n'),
+    )
     .split(/\n| && /)) {
     // The redirection that these shell settings protect runs in the simulated `kubectl exec`, so they move there.
     const [, settings = '', command = line] = /^\((.*; )(kubectl exec .*)\)$/.exec(line) ?? [];
@@ -193,10 +199,10 @@ async function expectCluster(voters: readonly string[], clusterUuid: NodeStatus[
 test('the guide installs, scales, repairs, recovers and restores a cluster', { timeout: 900_000 }, async (context) => {
   if (process.platform === 'win32') context.skip('needs a POSIX shell');
   context.onTestFailed(() => pods.forEach((pod, name) => console.error(`${name}:\n${pod.output()}`)));
-  await follow('Install');
+  await follow('raft-server on Kubernetes');
   await admin('raft-client set greeting hello');
-  await follow('Back up and restore');
-  await follow('Back up and restore', 1);
+  await follow('Take a backup');
+  await follow('Take a backup', 1);
   expect(readFileSync(join(directory, 'monday.backup'), 'latin1')).toContain('greeting');
   const { clusterUuid } = await statusOf('raft-0');
   await expectCluster(three, clusterUuid);

@@ -99,6 +99,7 @@ export class SetAside {
   /**
    * Copies the log before the transfer, while the node can still cancel the join, but replaces the earlier copy only
    * after the whole snapshot has arrived. On `RAFT_STORAGE_FULL`, the node keeps its log and the leader retries.
+   * Writing a large copy can cause the warning `disk_stalled`, which is harmless.
    */
   async #createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     const { storage } = this.#options;

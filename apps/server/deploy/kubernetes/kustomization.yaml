@@ -1,5 +1,14 @@
-# Three nodes as a StatefulSet. See docs/operations/raft-server-on-kubernetes.md for how to create the secrets and operate the cluster.
+# Three nodes as a StatefulSet. See docs/operations/platforms.md for how to create the secrets and operate the cluster.
 #   kubectl apply -k apps/server/deploy/kubernetes
+#
+# To upgrade or to rotate a secret, change the image or the files in secrets/, and apply again while all pods are ready.
+# A new image or node certificate restarts the pods one at a time.
+#
+# Certificates last a year. To renew them, delete secrets/node-* and secrets/client.*, run `raft-server certs` again, and apply.
+# If they have already expired, no pod is ready and the rollout stalls, so also run `kubectl delete pod -l app=raft`.
+#
+# A server sees only its own key, and only raft-admin has the admin token. Root on a server's machine can still read all node
+# keys, and anyone who can create pods in the namespace can read every secret. Keep secrets/ca.key safe: new certificates need it.
 resources:
   - service.yaml
   - stateful-set.yaml

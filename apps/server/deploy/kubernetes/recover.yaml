@@ -1,5 +1,5 @@
 # Starts a new cluster from the data of one node (here raft-2) after a majority is permanently lost. This job is not
-# part of the kustomization; docs/operations/raft-server-on-kubernetes.md explains when to use it.
+# part of the kustomization; docs/operations/platforms.md explains when to use it.
 apiVersion: batch/v1
 kind: Job
 metadata:

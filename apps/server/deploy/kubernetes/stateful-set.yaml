@@ -5,7 +5,7 @@ metadata:
   labels: { app: raft }
 spec:
   serviceName: raft
-  # Changing this number does not change the membership. Follow "Scale" in docs/operations/raft-server-on-kubernetes.md.
+  # Changing this number does not change the membership. Follow "Scale" in docs/operations/platforms.md.
   replicas: 3
   # Start the pods in parallel, because a new cluster bootstraps only when all of its nodes are up.
   # A rollout still replaces one pod at a time. It needs no minReadySeconds, which Kubernetes can ignore with Parallel:
@@ -98,7 +98,7 @@ spec:
               containerPort: 7600
             - name: http
               containerPort: 7700
-          # Reading a large log at startup can take a while.
+          # Reading a large log at startup can take a while. Raise failureThreshold if copying a backup takes over 10 minutes.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2

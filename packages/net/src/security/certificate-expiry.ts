@@ -13,7 +13,10 @@ export function firstToExpire(chain: Chain | undefined, ca: CertificateList | un
   return relied.toSorted((one, other) => expiryOf(one) - expiryOf(other))[0];
 }
 
-/** For each loaded certificate, logs one warning two weeks before it expires, and one error afterward. */
+/**
+ * For each loaded certificate, logs one warning two weeks before it expires, and one error afterward. With `shared`, only
+ * the worker that runs the node warns, although every worker needs the new certificate.
+ */
 export class ExpiryWarning {
   readonly #fix: string;
   #reported: { readonly link: Link; readonly level: 'warn' | 'error' } | undefined;

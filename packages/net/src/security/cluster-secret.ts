@@ -17,7 +17,8 @@ const crypto = (globalThis as Partial<typeof globalThis>).process?.getBuiltinMod
 
 /**
  * Proves during the handshake that both sides know the cluster token. The token is never sent: the proof is an
- * HMAC-SHA-256 of the Hello's fields. An eavesdropper can replay a Hello; only TLS prevents that.
+ * HMAC-SHA-256 of the Hello's fields. An eavesdropper can replay a Hello; only TLS prevents that. Without TLS, every
+ * Hello also reveals the cluster, node and store ids.
  */
 export class ClusterSecret {
   /** Private, so that logging an enclosing object does not reveal the tokens. */

@@ -41,6 +41,7 @@ export class Restart {
     if (rival !== undefined) return `this instance has restarted, and has found another cluster at ${rival.address}`;
     const failed = contacts.failed();
     // The founders of a later cluster may be restarting too. At least one of them would be at a non-member address.
+    // If the members know each other by host name, a listed IP address counts as one.
     const down = lookups.recent.filter((address) => failed.has(address));
     // If this instance has moved, a replacement may have taken its old address.
     const members = new Set(
