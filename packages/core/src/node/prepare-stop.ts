@@ -4,7 +4,7 @@ import { describeThrown } from '../util/thrown.js';
 import type { RaftNode } from './api.js';
 import type { PendingCalls } from './calls/pending-calls.js';
 import type { LeaderJobs } from './jobs/leader-jobs.js';
-import type { MachineTraits } from './machine/traits.js';
+import type { ApplyTraits } from './machine/traits.js';
 import type { ResolvedOptions } from './options/resolve-options.js';
 
 const POLL_MS = 2;
@@ -17,7 +17,7 @@ interface Stopping {
   readonly raft: Raft;
   readonly calls: PendingCalls;
   readonly jobs: LeaderJobs;
-  readonly traits: MachineTraits;
+  readonly traits: ApplyTraits;
   /** Makes the node reject calls and ignore new entries. */
   freezeLog(): void;
 }

@@ -28,7 +28,7 @@ test('a table reports the size of its large rows, after a snapshot and after a r
   await t.propose('1', (db) => void [db.a.set('large', { text }), db.a.set('small', { n: 1 })]);
   await t.run(t.node('1').snapshot());
   await t.restart('1', () => second);
-  expect([first, second].map((machine) => traitsOf(machine).largeRowBytes!())).toEqual([1011, 1011]);
+  expect([first, second].map((machine) => traitsOf(machine).snapshotCosts!.reencodedBytes!())).toEqual([1011, 1011]);
 });
 
 test('a large object, whose snapshot could block, takes none while the version with tables is held', async () => {

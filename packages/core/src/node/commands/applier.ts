@@ -45,11 +45,11 @@ export interface ApplierHost<Result> {
   entries(from: LogIndex, to: LogIndex, maxBytes: number): readonly Entry[] | Promise<readonly Entry[]>;
   /** `outcomes` has one element for each command or session entry in `entries`, in order. */
   applied(entries: readonly Entry[], outcomes: readonly Outcome<Result>[]): void;
-  /** See `MachineTraits.hasCheapCalls`. */
+  /** See `ApplyTraits.hasCheapCalls`. */
   readonly hasCheapCalls?: boolean | undefined;
-  /** See `MachineTraits.isBuiltIn`. */
+  /** See `ApplyTraits.isBuiltIn`. */
   readonly isBuiltIn?: boolean | undefined;
-  /** See `Readers.pause` and `MachineTraits.pause`. */
+  /** See `Readers.pause` and `ApplyTraits.pause`. */
   readonly pause?: ((isMicrotask: boolean) => Pause | undefined) | undefined;
   readonly indexWaits?: IndexWaits | undefined;
   hasQueuedReads?(): boolean;

@@ -31,9 +31,9 @@ const idle: SnapshotFacts = {
   logHasMigration: false,
 };
 /** The limit on the rate allows the next early snapshot 128 s after the last. */
-const tables = { hasTables: true, stateBytes: 128e6, stored: { ...full, pauseMs: 0 }, notBefore: 128_000 };
+const tables = { isCheap: true, stateBytes: 128e6, stored: { ...full, pauseMs: 0 }, notBefore: 128_000 };
 const busy = { ...tables, newEntries: 125_000 };
-const stoppingRows = { isStopping: true, logsRows: true, options: { ...options, isTakenAtStop: true } };
+const stoppingRows = { isStopping: true, keepsLogAtStop: true, options: { ...options, isTakenAtStop: true } };
 const due = (reason: string, kind = 'full', compacts = true) => ({ reason, kind, compacts });
 
 test.each<[string, Partial<SnapshotFacts>, unknown]>([
@@ -54,16 +54,16 @@ test.each<[string, Partial<SnapshotFacts>, unknown]>([
   ['a moderate replay of tables', { ...tables, stateBytes: 64e6, newEntries: 99_999 }, 128_000],
   ['a short replay of large tables', { ...tables, newEntries: 124_999 }, undefined],
   ['a long replay of tables', busy, due('early', 'full', false)],
-  ['one of few entries', { ...tables, newEntries: 200, newRowWrites: 125_000 }, due('early', 'full', false)],
-  ['one next to large rows', { ...busy, largeRowBytes: 32e6, newEntries: 249_999 }, 128_000],
-  ['a longer one next to them', { ...busy, largeRowBytes: 32e6, newEntries: 250_000 }, due('early', 'full', false)],
+  ['one of few entries', { ...tables, newEntries: 200, newWrites: 125_000 }, due('early', 'full', false)],
+  ['one next to large rows', { ...busy, reencodedBytes: 32e6, newEntries: 249_999 }, 128_000],
+  ['a longer one next to them', { ...busy, reencodedBytes: 32e6, newEntries: 250_000 }, due('early', 'full', false)],
   ['one soon after a snapshot', { ...busy, attemptedAt: NOW - 1 }, NOW + 9999],
   ['one during a transfer', { ...busy, isSending: true, sentAt: NOW }, 128_000],
   ['one after an interrupted transfer', { ...busy, sentAt: NOW - 1 }, NOW + 9999],
   ['one with a full disk', { ...busy, isDiskFull: true }, undefined],
   ['one with snapshotThresholdBytes', { ...busy, options: { ...options, adaptsBytes: false } }, 128_000],
   ['one with snapshotThresholdEntries', { ...busy, options: { ...options, allowsEarly: false } }, undefined],
-  ['a long replay of the store', { ...busy, hasTables: false }, 128_000],
+  ['a long replay of the store', { ...busy, isCheap: false }, 128_000],
   ['a stop', { isStopping: true, logEntries: 100_000 }, undefined],
   ['a stop before a slow replay', { isStopping: true, newEntries: 10_000 }, due('stop', 'full', false)],
   ['a stop of a definition', { isStopping: true, options: { ...options, isTakenAtStop: true } }, due('stop')],
