@@ -34,9 +34,10 @@ export interface Cluster {
    * Resolves once this instance is a member and has caught up with a leader. Waits without a limit by default. Throws
    * `TimeoutError`, which says what the instance is waiting for, `AbortedError` or `NodeStoppedError`.
    *
-   * With `discover`, a new voter also waits for its promotion. Await it with a timeout before you call `kv` at startup
-   * or report healthy, and report healthy even after the timeout, or a first deploy may never finish. Cron and
-   * `whileLeader` jobs wait automatically.
+   * With `discover`, a new voter also waits for its promotion.
+   *
+   * Await this with a timeout before you call `kv` at startup or report healthy. A server should report healthy even
+   * after the timeout, or its first deploy may never finish. Cron and `whileLeader` jobs wait automatically.
    */
   readonly ready: (options?: CallOptions) => Promise<void>;
   /**
