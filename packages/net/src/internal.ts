@@ -43,7 +43,7 @@ export { describeOpenPort, isLocalOnly, warnOfRollout } from './security/exposur
 export { parseRevocationLists } from './security/revocation.js';
 export { validateCertificate } from './security/tls.js';
 export { minTlsVersion, TlsIdentity } from './security/tls-identity.js';
-export { Admission, remoteName } from './server/admission.js';
+export { ConnectionAdmission, remoteName } from './server/admission.js';
 export { authorization, bearerToken, ConnectedCaller } from './server/connected-caller.js';
 export { IdleClients } from './server/idle-clients.js';
 export { InboundConnections } from './server/inbound.js';

@@ -6,7 +6,7 @@ import type { Address, Clock, Timer } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import type { PipeListener } from '@raft/net';
 import {
-  Admission,
+  ConnectionAdmission,
   checksPerTimeout,
   drainBeforeResetLimit,
   IdleClients,
@@ -41,7 +41,7 @@ export class Listener {
   readonly #clients = new Set<AcceptedConnection>();
   readonly #idle: IdleClients<AcceptedConnection>;
   readonly #context: ConnectionContext;
-  readonly #admission: Admission;
+  readonly #admission: ConnectionAdmission;
   readonly #anonymous: AnonymousCalls;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -64,7 +64,7 @@ export class Listener {
     // grpc-js applies its option `grpc-node.flow_control_window` to clients only.
     http2.updateSettings({ initialWindowSize: windowBytes });
     http2.on('session', (session: ServerHttp2Session) => this.#onSession(session));
-    this.#admission = new Admission(limits, log, {
+    this.#admission = new ConnectionAdmission(limits, log, {
       maxConnections: limits.maxClients + spareConnections - peerConnections,
       evictIdle: () => this.#evictIdle(),
     });

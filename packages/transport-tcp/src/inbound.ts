@@ -3,7 +3,7 @@ import { TLSSocket } from 'node:tls';
 import type { Clock, NodeId } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { formatAddress, remoteName } from '@raft/net/internal';
-import type { Admission, ClientContext, Inbound, InboundConnections, TlsIdentity } from '@raft/net/internal';
+import type { ConnectionAdmission, ClientContext, Inbound, InboundConnections, TlsIdentity } from '@raft/net/internal';
 import { decodeHello, encodeHelloReply } from '@raft/proto/internal';
 import type { Hello, HelloReply } from '@raft/proto/internal';
 import { Connection } from './connection.js';
@@ -13,7 +13,7 @@ import { TcpServedClient } from './served-client.js';
 
 export interface TcpInboundContext {
   readonly inbound: InboundConnections;
-  readonly admission: Admission;
+  readonly admission: ConnectionAdmission;
   readonly limits: ResolvedLimits;
   readonly clock: Clock;
   readonly tls: TlsIdentity | undefined;

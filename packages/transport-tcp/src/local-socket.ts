@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { silent, systemClock } from '@raft/core';
 import type { CallHandler, Connector, Logger } from '@raft/core';
-import { Admission, InboundConnections, networkConnector, throttledLog } from '@raft/net/internal';
+import { ConnectionAdmission, InboundConnections, networkConnector, throttledLog } from '@raft/net/internal';
 import { TcpInbound } from './inbound.js';
 import { withDefaults } from './limits.js';
 import { TcpOutbound } from './outbound.js';
@@ -31,7 +31,7 @@ export async function serveSocket({ listen, onCall, logger }: SocketServerOption
   const self = { clusterId: 'local', nodeId: 'local' };
   const inbound = new InboundConnections({ self, limits, clock, log, onCall, ...noPeers });
   // Sockets are not registered for admission, so remote clients cannot crowd them out.
-  const context = { inbound, limits, clock, admission: new Admission(limits, log), tls: undefined };
+  const context = { inbound, limits, clock, admission: new ConnectionAdmission(limits, log), tls: undefined };
   const server = createServer((socket) => inbound.opened(new TcpInbound(socket, context)));
   listen(server);
   await once(server, 'listening');

@@ -2,7 +2,7 @@ import { systemClock } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
 import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
-import { Admission, FramedTransport, listen, memberOptions, TlsIdentity } from '@raft/net/internal';
+import { ConnectionAdmission, FramedTransport, listen, memberOptions, TlsIdentity } from '@raft/net/internal';
 import { tcpConnector } from './connector.js';
 import { TcpInbound } from './inbound.js';
 import { withDefaults } from './limits.js';
@@ -71,7 +71,7 @@ class Tcp extends FramedTransport implements TcpTransport {
 
   protected bind(address: Address): Promise<PipeListener> {
     const { inbound, log } = this;
-    const admission = new Admission(this.#limits, log, { evictIdle: () => inbound.evictIdle() });
+    const admission = new ConnectionAdmission(this.#limits, log, { evictIdle: () => inbound.evictIdle() });
     const context = { ...this.dialer, limits: this.#limits, inbound, admission, log };
     return listen(address, {
       ...context,

@@ -4,7 +4,7 @@ import { systemClock } from '../clock.js';
 import { CommandVersionError, InvalidArgumentError, NodeStoppedError } from '../errors.js';
 import type { RaftError } from '../errors.js';
 import type { Logger } from '../logger.js';
-import { watchHeap } from '../observe/heap.js';
+import { watchHeap } from './instruments/heap.js';
 import type { Restored } from '../storage.js';
 import { describeThrown } from '../util/thrown.js';
 import type { RaftNode } from './api.js';

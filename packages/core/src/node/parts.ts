@@ -1,7 +1,7 @@
 import { systemClock } from '../clock.js';
-import { Instruments } from '../observe/instruments.js';
+import { Instruments } from './instruments/instruments.js';
 import type { Storage } from '../storage.js';
-import { BUDGET_MS, WorkQueue } from '../util/work-queue.js';
+import { BUDGET_MS, WorkQueue } from '../overload/work-queue.js';
 import type { Transport } from '../transport.js';
 import type { RaftNode } from './api.js';
 import { PendingCalls } from './calls/pending-calls.js';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, InvalidArgumentError, table } from '../../src/index.js';
-import { instrumentsOf } from '../../src/observe/instruments.js';
+import { instrumentsOf } from '../../src/node/instruments/instruments.js';
 import { script, scripted } from '../tables/support.js';
 import type { Db, Row } from '../tables/support.js';
 import { startTickets } from './support/tickets.js';

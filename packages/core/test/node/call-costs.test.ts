@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, table } from '../../src/index.js';
 import type { Logger } from '../../src/index.js';
 import { traitsOf, withTraits } from '../../src/node/machine/traits.js';
-import { instrumentsOf } from '../../src/observe/instruments.js';
+import { instrumentsOf } from '../../src/node/instruments/instruments.js';
 import type { Options } from './support/cluster.js';
 import { startTickets } from './support/tickets.js';
 import type { Tickets } from './support/tickets.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Message } from '../../src/messages.js';
-import { SentMessages } from '../../src/observe/sent-messages.js';
-import { WriteTimes } from '../../src/observe/write-times.js';
+import { SentMessages } from '../../src/node/instruments/sent-messages.js';
+import { ProposalLatency } from '../../src/node/instruments/proposal-latency.js';
 
 it('counts messages only while the counts are being polled', () => {
   let now = 0;
@@ -26,7 +26,7 @@ it('counts messages only while the counts are being polled', () => {
 
 it('times writes only while the percentile is being polled', async () => {
   let now = 0;
-  const times = new WriteTimes({ now: () => now });
+  const times = new ProposalLatency({ now: () => now });
   const write = async (ms: number): Promise<void> => {
     const result = Promise.resolve();
     times.proposed(result);

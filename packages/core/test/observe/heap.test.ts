@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LiveSize, oldGenerationLimit, watchHeap } from '../../src/observe/heap.js';
+import { LiveSize, oldGenerationLimit, watchHeap } from '../../src/node/instruments/heap.js';
 
 const MiB = 2 ** 20;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { latestTerms } from '../../src/observe/latest-terms.js';
+import { latestTerms } from '../../src/node/latest-terms.js';
 
 test.each([[[]], [[1]], [[1, 2, 2, 2, 5, 7, 7]], [Array.from({ length: 100 }, (_, position) => 1 + (position >> 2))]])(
   'finds where the last 16 terms of a compacted log begin: %#',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Message } from '../../src/index.js';
-import { RoundTrips } from '../../src/observe/round-trips.js';
+import { RoundTrips } from '../../src/node/instruments/round-trips.js';
 
 test('times a round from its first message to its first response, and ignores outages', () => {
   const times: number[] = [];

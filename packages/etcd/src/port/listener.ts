@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { systemClock } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import {
-  Admission,
+  ConnectionAdmission,
   drainBeforeResetLimit,
   type Limits,
   listen,
@@ -53,7 +53,7 @@ export async function openListener(
     }
     return false;
   };
-  const admission = new Admission(limits, log, { maxConnections: limits.maxClients, evictIdle });
+  const admission = new ConnectionAdmission(limits, log, { maxConnections: limits.maxClients, evictIdle });
   const router = new Router(context, methods, limits, admission, log);
 
   const checkIntervalMs = Math.min(1000, limits.silenceTimeoutMs);

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ServerHttp2Stream } from 'node:http2';
-import { type Admission, bearerToken, ConnectedCaller, type ThrottledLog } from '@raft/net/internal';
+import { type ConnectionAdmission, bearerToken, ConnectedCaller, type ThrottledLog } from '@raft/net/internal';
 import { queueCalls } from '@raft/service/internal';
 import { etcdVersion } from '../cluster.js';
 import type { EtcdContext } from '../context.js';
@@ -26,7 +26,7 @@ export class Router implements CallHost {
   readonly limits: PortLimits;
   readonly enqueue: (request: QueuedRequest) => void;
   isStopping = false;
-  readonly #admission: Admission;
+  readonly #admission: ConnectionAdmission;
   readonly #health: Health;
   readonly #log: ThrottledLog;
   readonly #byGrpcPath: ReadonlyMap<string, Method>;
@@ -38,7 +38,7 @@ export class Router implements CallHost {
     context: EtcdContext,
     methods: readonly Method[],
     limits: PortLimits,
-    admission: Admission,
+    admission: ConnectionAdmission,
     log: ThrottledLog,
   ) {
     this.context = context;

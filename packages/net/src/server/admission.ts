@@ -9,12 +9,12 @@ export type AdmissionLimits = Pick<Required<ConnectionLimits>, 'maxHandshakes' |
 export interface ClientPolicy {
   /** Clients are not admitted while this many connections of the transport are established. Default: no limit. */
   readonly maxConnections?: number;
-  /** Closes one idle connection that {@link Admission.admitClient} admitted. Returns false if there is none. */
+  /** Closes one idle connection that {@link ConnectionAdmission.admitClient} admitted. Returns false if there is none. */
   readonly evictIdle?: () => boolean;
 }
 
 /** The transports that have open connections. File descriptors belong to the process, so they share one budget. */
-const active = new Set<Admission>();
+const active = new Set<ConnectionAdmission>();
 /** Descriptors that are not accepted connections. Counting them takes a directory listing, so the count is cached. */
 const otherFiles = { count: 0, countedAt: -Infinity };
 const recountMs = 1000;
@@ -26,7 +26,7 @@ const recountMs = 1000;
  * always stays connected, and a client stays if the {@link openFileBudget} allows. A rejected connection counts as a
  * pending handshake until it closes.
  */
-export class Admission {
+export class ConnectionAdmission {
   readonly #limits: AdmissionLimits;
   readonly #log: ThrottledLog;
   readonly #clients: ClientPolicy;
@@ -85,7 +85,7 @@ export class Admission {
   admitClient(name: string, mayEvict: boolean): string | undefined {
     if (!this.#handshaking.has(name)) return undefined;
     const { maxConnections = Infinity } = this.#clients;
-    const evicts = (owner: Admission): boolean => mayEvict && owner.#clients.evictIdle?.() === true;
+    const evicts = (owner: ConnectionAdmission): boolean => mayEvict && owner.#clients.evictIdle?.() === true;
     if (this.#established.size >= maxConnections) {
       if (!evicts(this)) return `too many connections (at most ${maxConnections} for clients)`;
     } else if (!this.#hasDescriptorForClient() && ![...active].some(evicts)) {
@@ -127,7 +127,7 @@ export class Admission {
   }
 }
 
-function sum(count: (admission: Admission) => number): number {
+function sum(count: (admission: ConnectionAdmission) => number): number {
   let total = 0;
   for (const admission of active) total += count(admission);
   return total;

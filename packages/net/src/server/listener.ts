@@ -9,7 +9,7 @@ import type { ThrottledLog } from '../log/throttled-log.js';
 import type { PipeListener } from '../pipe/pipe.js';
 import { tlsAcceptor } from '../security/tls-acceptor.js';
 import type { TlsIdentity } from '../security/tls-identity.js';
-import type { Admission } from './admission.js';
+import type { ConnectionAdmission } from './admission.js';
 
 /** An idle connection is not pinged. TCP keepalive probes it after 15 s, and closes a dead one about 10 s later. */
 export const socketOptions: Required<Pick<TcpNetConnectOpts, 'noDelay' | 'keepAlive' | 'keepAliveInitialDelay'>> = {
@@ -27,7 +27,7 @@ export interface ListenOptions {
   readonly tls: TlsIdentity | undefined;
   /** The ALPN protocols. */
   readonly protocol?: string | readonly string[];
-  readonly admission: Admission;
+  readonly admission: ConnectionAdmission;
   /** Connections allowed in addition to `maxClients` and `maxHandshakes`. */
   readonly spareConnections: number;
   /** Closes an idle connection when all are in use. Returns false if there is none. */

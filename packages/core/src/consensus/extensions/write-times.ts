@@ -8,7 +8,7 @@ const WRITES_PER_TIMEOUT = 3;
 const LONGEST_TIMEOUT = 10;
 
 /** Tracks how long this node's disk takes to make a write durable. Measures one write at a time. */
-export class WriteTimes {
+export class DiskWriteTimes {
   readonly #options: Pick<RaftOptions, 'electionTimeoutMs'>;
   #sequence: number | undefined;
   #startedAt = 0;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../clock.js';
-import { DRAIN_MS } from '../../util/work-queue.js';
-import type { WorkQueue } from '../../util/work-queue.js';
+import { DRAIN_MS } from '../../overload/work-queue.js';
+import type { WorkQueue } from '../../overload/work-queue.js';
 import type { EventEmitter } from '../event-emitter.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { InContext } from '../../util/async-context.js';
-import type { Work } from '../../util/work-queue.js';
+import type { Work } from '../../overload/work-queue.js';
 import type { ReadSet } from '../machine/changes.js';
 import type { Sharing } from '../machine/sharing.js';
 import type { Reader, ReadSets } from './read-sets.js';

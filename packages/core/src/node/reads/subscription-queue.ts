@@ -1,4 +1,4 @@
-import type { WorkQueue } from '../../util/work-queue.js';
+import type { WorkQueue } from '../../overload/work-queue.js';
 import { SharedRun } from './shared-run.js';
 import type { SharedRunHost } from './shared-run.js';
 import type { Subscription } from './subscription.js';

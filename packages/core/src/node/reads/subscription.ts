@@ -4,7 +4,7 @@ import { deepEqual } from '../../serializer/deep-equal.js';
 import type { Logger } from '../../logger.js';
 import { guard, logFailure } from '../../util/callbacks.js';
 import { describeThrown, failureKey } from '../../util/thrown.js';
-import type { Work } from '../../util/work-queue.js';
+import type { Work } from '../../overload/work-queue.js';
 
 const CATCH_UP_RETRY_MS = 100;
 

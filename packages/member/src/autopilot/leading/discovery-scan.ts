@@ -1,5 +1,5 @@
 import type { Address } from '@raft/core';
-import type { Admission } from './admission.js';
+import type { LearnerAdmission } from './admission.js';
 import type { Contacts } from '../sources/contacts.js';
 import type { Context } from '../shared/context.js';
 import type { Lookups } from '../sources/lookups.js';
@@ -16,9 +16,9 @@ export class DiscoveryScan {
   readonly #lookups: Lookups;
   readonly #members: Members;
   readonly #occupants: Occupants;
-  readonly #admission: Admission;
+  readonly #admission: LearnerAdmission;
 
-  constructor({ context, contacts, lookups, members, occupants }: Sources, admission: Admission) {
+  constructor({ context, contacts, lookups, members, occupants }: Sources, admission: LearnerAdmission) {
     this.#context = context;
     this.#contacts = contacts;
     this.#lookups = lookups;

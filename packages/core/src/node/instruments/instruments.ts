@@ -1,14 +1,14 @@
-import type { Clock } from '../clock.js';
-import type { Logger } from '../logger.js';
-import type { RaftNode } from '../node/api.js';
-import { OverloadReport } from '../overload/overload-report.js';
-import { mixedVersions, packageVersion } from '../util/package-version.js';
-import type { Connector } from '../transport.js';
+import type { Clock } from '../../clock.js';
+import type { Logger } from '../../logger.js';
+import type { RaftNode } from '../api.js';
+import { OverloadReport } from '../../overload/overload-report.js';
+import { mixedVersions, packageVersion } from '../../util/package-version.js';
+import type { Connector } from '../../transport.js';
 import type { CallCost } from './call-costs.js';
 import { Observer } from './observer.js';
 import { SentMessages } from './sent-messages.js';
 import type { SentCount } from './sent-messages.js';
-import { WriteTimes } from './write-times.js';
+import { ProposalLatency } from './proposal-latency.js';
 
 /** A registered symbol, so that tools also work with a node from another copy of this package at the same version. */
 const INSTRUMENTS = Symbol.for('raft.instruments');
@@ -56,7 +56,7 @@ export class Instruments {
   /** Describes the key-value store for the dashboard, as JSON without values. Set when the store is attached. */
   machineOverview: ((showNames: boolean) => object) | undefined;
   readonly #proposalListeners: ((result: Promise<unknown>) => void)[] = [];
-  #writeTimes: WriteTimes | undefined;
+  #proposalLatency: ProposalLatency | undefined;
   #sentMessages: SentMessages | undefined;
 
   constructor(host: InstrumentsHost) {
@@ -76,14 +76,14 @@ export class Instruments {
     for (const listener of this.#proposalListeners) listener(result);
   }
 
-  /** See {@link WriteTimes.p99}. */
+  /** See {@link ProposalLatency.p99}. */
   writeP99Ms(): number {
-    if (this.#writeTimes === undefined) {
-      const times = new WriteTimes(this.host.clock);
-      this.onProposal((result) => times.proposed(result));
-      this.#writeTimes = times;
+    if (this.#proposalLatency === undefined) {
+      const latency = new ProposalLatency(this.host.clock);
+      this.onProposal((result) => latency.proposed(result));
+      this.#proposalLatency = latency;
     }
-    return this.#writeTimes.p99();
+    return this.#proposalLatency.p99();
   }
 
   /** See {@link SentMessages}. */

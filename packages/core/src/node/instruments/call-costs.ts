@@ -1,6 +1,6 @@
-import type { Clock } from '../clock.js';
-import { noteSlowCall } from '../util/blocked-loop.js';
-import type { SlowCall } from '../util/blocked-loop.js';
+import type { Clock } from '../../clock.js';
+import { noteSlowCall } from '../../util/blocked-loop.js';
+import type { SlowCall } from '../../util/blocked-loop.js';
 
 /** A shorter block may well be an ordinary garbage collection. */
 const MIN_SLOW_MS = 100;

@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../clock.js';
 
 /** Writes are timed for this long after the last call of `p99`. */
 const ACTIVE_MS = 2000;
@@ -8,7 +8,7 @@ const WINDOW_MS = 5000;
 const SAMPLE_INTERVAL_MS = 5;
 
 /** Samples write latency while someone is asking for it. At other times, a write costs one comparison. */
-export class WriteTimes {
+export class ProposalLatency {
   readonly #clock: Pick<Clock, 'now'>;
   #activeUntil: number | undefined;
   #nextSampleAt = Number.NEGATIVE_INFINITY;

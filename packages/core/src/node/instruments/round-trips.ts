@@ -1,5 +1,5 @@
-import type { Message } from '../messages.js';
-import type { NodeId } from '../types.js';
+import type { Message } from '../../messages.js';
+import type { NodeId } from '../../types.js';
 
 interface Trip {
   readonly term: number;

@@ -1,6 +1,6 @@
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
-import { escapeControls } from './escape-controls.js';
+import { escapeControls } from '../util/escape-controls.js';
 import type { Work, WorkObserver } from './work-queue.js';
 
 /** Subscriptions that catch up for less than this, and then fall behind again, are logged only once. */

@@ -1,5 +1,5 @@
-import type { Logger } from '../logger.js';
-import { realTime } from '../util/real-time.js';
+import type { Logger } from '../../logger.js';
+import { realTime } from '../../util/real-time.js';
 
 /** The old generation of this thread's JavaScript heap. V8 ends the thread when its live data exceeds the limit. */
 export interface HeapUsage {

@@ -1,6 +1,6 @@
-import type { Clock } from '../clock.js';
-import type { Message } from '../messages.js';
-import type { NodeId } from '../types.js';
+import type { Clock } from '../../clock.js';
+import type { Message } from '../../messages.js';
+import type { NodeId } from '../../types.js';
 
 /** Messages are counted for this long after the last call of `counts`. */
 const ACTIVE_MS = 2000;

@@ -1,14 +1,14 @@
-import { guard, guardLogger, logFailure } from '../util/callbacks.js';
-import { checkObject, checkOptional, checkType } from '../util/check-arguments.js';
-import { checkOptions } from '../util/check-options.js';
-import { systemClock } from '../clock.js';
-import type { Clock } from '../clock.js';
-import type { Logger } from '../logger.js';
-import type { Message } from '../messages.js';
-import type { RaftNode } from '../node/api.js';
-import type { Storage, StorageIdentity } from '../storage.js';
-import type { Receiver, Transport } from '../transport.js';
-import type { GroupId, LogIndex, NodeId } from '../types.js';
+import { guard, guardLogger, logFailure } from '../../util/callbacks.js';
+import { checkObject, checkOptional, checkType } from '../../util/check-arguments.js';
+import { checkOptions } from '../../util/check-options.js';
+import { systemClock } from '../../clock.js';
+import type { Clock } from '../../clock.js';
+import type { Logger } from '../../logger.js';
+import type { Message } from '../../messages.js';
+import type { RaftNode } from '../api.js';
+import type { Storage, StorageIdentity } from '../../storage.js';
+import type { Receiver, Transport } from '../../transport.js';
+import type { GroupId, LogIndex, NodeId } from '../../types.js';
 import { RoundTrips } from './round-trips.js';
 
 /** Listeners run synchronously on the node's hot path, so they should be fast. Times are in milliseconds. */
