@@ -51,7 +51,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         {
           name: 'program',
           test: matches(
-            /\/(cli\/src\/(?!certificates|tls-files)|core\/src\/(util\/(abort|callbacks|check-options|entries-after|typos)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml|pitfalls))|node\/(http-connections|listen-error)))/,
+            /\/(cli\/src\/(?!certificates|tls-files)|core\/src\/(util\/(abort|backoff|callbacks|check-options|entries-after|typos)|clock|logger|types)\.ts$|server\/src\/(flags\/(?!config-(text|yaml|pitfalls))|node\/(http-connections|listen-error)))/,
           ),
         },
         // The server shares these with the etcd and HTTP ports, which load on demand.

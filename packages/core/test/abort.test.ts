@@ -1,5 +1,6 @@
+import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { onAbort } from '../src/util/abort.js';
+import { onAbort, sleep } from '../src/util/abort.js';
 
 test('tasks on one signal share a listener and can be unregistered individually', async () => {
   const warnings: string[] = [];
@@ -26,4 +27,18 @@ test('a task can be registered after all earlier tasks were unregistered', () =>
   onAbort(abort.signal, () => fired++);
   abort.abort();
   expect(fired).toBe(1);
+});
+
+test('sleep resolves early if the signal aborts, or is already aborted', async () => {
+  const abort = new AbortController();
+  const sleeping = sleep(3_600_000, abort.signal);
+  abort.abort();
+  await expect(sleeping).resolves.toBeUndefined();
+  await expect(sleep(3_600_000, abort.signal)).resolves.toBeUndefined();
+});
+
+test('sleep leaves no listener on the signal', async () => {
+  const { signal } = new AbortController();
+  await sleep(0, signal);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });

@@ -83,13 +83,3 @@ export function writeBinary(out: Uint8Array, binary: string, at: number): void {
   if (Buffer !== undefined) (asBuffer(out) as Buffer).write(binary, at, 'latin1');
   else for (let i = 0; i < binary.length; i++) out[at + i] = binary.charCodeAt(i);
 }
-
-export function concat(chunks: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    whole.set(chunk, at);
-    at += chunk.length;
-  }
-  return whole;
-}

@@ -2,16 +2,6 @@ import { isBytes, isError, isInstance } from '@raft/core/internal';
 
 // Replacements for Node's `Buffer` and `node:util` in the parts that also run in browsers.
 
-export function concat(chunks: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    whole.set(chunk, at);
-    at += chunk.length;
-  }
-  return whole;
-}
-
 /**
  * Serializes any value that `structuredClone` can copy, so that equal values give equal strings. Property order, the
  * class of a byte array and undefined properties are ignored.

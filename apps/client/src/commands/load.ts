@@ -1,7 +1,7 @@
 import { createHistogram } from 'node:perf_hooks';
 import type { RecordableHistogram } from 'node:perf_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftError } from '@raft/core';
+import { sleep } from '@raft/core/internal';
 import type { BenchRequest } from '../flags/request.js';
 
 /** The key-value store under test. */
@@ -78,14 +78,14 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
     Array.from({ length: request.clients }, async () => call({ request, target, tally, keys, value })),
   );
   if (!tally.measuring) {
-    await pause(request.warmUpMs, signal);
+    await sleep(request.warmUpMs, signal);
     tally.measuring = true;
   }
   const measuredFrom = performance.now();
   const measuredMs = (): number => performance.now() - measuredFrom;
   const isRunning = (): boolean => measuredMs() < request.durationMs && signal?.aborted !== true;
   for (let dueMs = 1000; isRunning();) {
-    await pause(Math.min(dueMs, request.durationMs) - measuredMs(), signal);
+    await sleep(Math.min(dueMs, request.durationMs) - measuredMs(), signal);
     // A timer may fire a little early.
     if (!isRunning() || measuredMs() < dueMs) continue;
     const soFar = report(request, tally, measuredMs() / 1000);
@@ -99,13 +99,6 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   const unknown = (tally.errorCodes.get('RAFT_UNKNOWN_OUTCOME') ?? 0) + tally.writesInFlight;
   if (unknown > 0) tally.errorCodes.set('RAFT_UNKNOWN_OUTCOME', unknown);
   return report(request, tally, seconds);
-}
-
-/** Ends early, without an error, if the signal aborts. */
-async function pause(pauseMs: number, signal: AbortSignal | undefined): Promise<void> {
-  await sleep(Math.max(0, pauseMs), undefined, { signal }).catch((error: unknown) => {
-    if (signal?.aborted !== true) throw error;
-  });
 }
 
 interface Caller {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Logger, RaftError } from '@raft/core';
+import { sleep } from '@raft/core/internal';
 import { type RowLogPage, rowLogStatuses } from '@raft/service/internal';
 import { type Backup, pathOf } from '../files/format.js';
-import { pause } from '../pause.js';
 import { BackupSchedule } from './backup-schedule.js';
 import { Failures } from './failures.js';
 import { LogSource, type Received } from './log-source.js';
@@ -60,7 +60,7 @@ export class Archiver {
         } catch (error) {
           this.#source.reset();
           this.#failures.throwOrWarn(error);
-          await pause(RETRY_MS, signal);
+          await sleep(RETRY_MS, signal);
         }
       }
     } finally {

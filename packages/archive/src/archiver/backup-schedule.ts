@@ -1,3 +1,4 @@
+import { backoffDelayMs } from '@raft/core/internal';
 import type { ArchiveWriter } from './writer.js';
 
 /** A backup is due once the log is this large, and twice as large as the last backup. That bounds the time to open a cursor. */
@@ -42,6 +43,6 @@ export class BackupSchedule {
   }
 
   failed(): void {
-    this.#pausesUntil = performance.now() + Math.min(MAX_PAUSE_MS, MIN_PAUSE_MS * 2 ** this.failures++);
+    this.#pausesUntil = performance.now() + backoffDelayMs(MIN_PAUSE_MS, MAX_PAUSE_MS, this.failures++);
   }
 }

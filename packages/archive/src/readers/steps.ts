@@ -1,9 +1,9 @@
 import { type LogIndex, StorageError } from '@raft/core';
+import { sleep } from '@raft/core/internal';
 import { decodeRowLog, type RowLogEntry } from '@raft/service/internal';
 import { fileError } from '../files/errors.js';
 import { type Backup, type Page, pathOf, type Position, type Segment } from '../files/format.js';
 import { SegmentReader } from '../files/segment-file.js';
-import { pause } from '../pause.js';
 import { SegmentFinder } from './segment-finder.js';
 
 export type Step =
@@ -80,7 +80,7 @@ class StepReader {
         if (next === undefined) yield* this.#reportError();
         const waits = this.#waitsForCopy(next);
         if (next !== undefined && !waits && (await this.#enter(next))) yield this.#steps.splice(0);
-        else if (follow === true) await pause(FOLLOW_MS, signal);
+        else if (follow === true) await sleep(FOLLOW_MS, signal);
         else return;
       }
     } finally {

@@ -1,3 +1,5 @@
+import { realTime } from './real-time.js';
+
 interface Listener {
   readonly tasks: Set<() => void>;
   readonly fire: () => void;
@@ -6,7 +8,6 @@ interface Listener {
 const listeners = new WeakMap<AbortSignal, Listener>();
 
 /**
- *
  * Runs `task` when the signal aborts, and returns a function that unregisters it. Does nothing if the signal is already
  * aborted. All tasks for a signal share one listener, because Node.js warns about a leak above ten listeners.
  */
@@ -40,5 +41,19 @@ export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefine
   return new Promise((resolve, reject) => {
     if (signal.aborted) reject(signal.reason);
     void promise.then(resolve, reject).then(onAbort(signal, () => reject(signal.reason)));
+  });
+}
+
+/** Waits in real time. Resolves early, without an error, if the signal aborts. */
+export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal?.aborted === true) return resolve();
+    const wake = (): void => {
+      timer.cancel();
+      stopListening?.();
+      resolve();
+    };
+    const timer = realTime.setTimeout(wake, Math.max(0, delayMs));
+    const stopListening = signal && onAbort(signal, wake);
   });
 }

@@ -8,7 +8,7 @@ import {
   TimeoutError,
 } from '@raft/core';
 import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
-import { captureContext, checkType, type InContext, realTime, traitsOf } from '@raft/core/internal';
+import { captureContext, checkType, type InContext, realTime, sleep, traitsOf } from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
@@ -18,7 +18,7 @@ import type { LoadedOptions, ResolvedOptions } from '../options.js';
 import { Host } from './host.js';
 import type { WorkerState } from './protocol.js';
 import type { Role } from './role.js';
-import { pause, Roles } from './roles.js';
+import { Roles } from './roles.js';
 import { finishesWithin } from '../time-limit.js';
 
 /** How long `joinCluster` waits for another process to start the node, which includes replaying its log. */
@@ -147,7 +147,7 @@ class SharedBackend implements Backend {
         const isInterrupted = error instanceof ChannelError || (error as RaftError).code === 'RAFT_NODE_STOPPED';
         if (!isInterrupted) throw error;
       }
-      await pause(10);
+      await sleep(10);
     }
     throw new TimeoutError(`not ready after ${timeoutMs} ms: ${movingMessage}`);
   }

@@ -1,4 +1,5 @@
 import type { AttachContext, Timer } from '@raft/core';
+import { backoffDelayMs } from '@raft/core/internal';
 import type { Expiration, Expirations } from '../state-machine/expirations.js';
 import { encodeExpire } from './commands.js';
 
@@ -98,7 +99,7 @@ export class Expirer {
     }
     // The batch may have been too large for `maxEntryBytes`, or for what is left of `maxUncommittedBytes`.
     this.#batchItems = Math.ceil(this.#batchItems / 2);
-    const delayMs = Math.min(MIN_RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
+    const delayMs = backoffDelayMs(MIN_RETRY_MS, MAX_RETRY_MS, this.#failures);
     /**
      * @event expiry_retry The leader's request to expire keys or leases
      * [failed](docs/operations/troubleshooting.md#calls-time-out), and will be retried.

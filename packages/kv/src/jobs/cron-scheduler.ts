@@ -6,7 +6,7 @@
 // gone, and then take over whatever is unfinished. Queuing for the lock instead would cost each of them two log entries
 // per run. They still queue behind a holder without a marker, so the watch only saves work: exclusion rests on the lock.
 import { AbortedError, type CallOptions, type LogIndex, type Timer } from '@raft/core';
-import { MAX_TIMER_MS, onAbort, retryDelayMs } from '@raft/core/internal';
+import { backoffDelayMs, MAX_TIMER_MS, onAbort, retryDelayMs } from '@raft/core/internal';
 import type { Dispatcher } from '@raft/service/internal';
 import { toBinary, toBytes } from '../bytes.js';
 import type { Locks } from '../client/locks/locks.js';
@@ -178,7 +178,8 @@ export class CronScheduler {
         if (error instanceof HistoryGoneError) position = cursor();
         // The jobs that wait for a change are polled until the watch works again.
         this.#wakeAll((job) => job.isLocked || job.isRemoved);
-        await this.#dispatcher.pause(Math.min(backoffMs.max * 2 ** failures++, ttlMs / 2, maxSleepMs), signal);
+        const pauseMs = backoffDelayMs(backoffMs.max, Math.min(ttlMs / 2, maxSleepMs), failures++);
+        await this.#dispatcher.pause(pauseMs, signal);
       }
     }
     ending.unlink();

@@ -1,6 +1,6 @@
 import { StorageError } from '@raft/core';
-import { crc32 } from '@raft/core/internal';
-import { asBuffer, concat, toBinary, writeBinary } from '../bytes.js';
+import { crc32, joined } from '@raft/core/internal';
+import { asBuffer, toBinary, writeBinary } from '../bytes.js';
 import { copySpan } from './arena/spans.js';
 import type { ByteQueue } from './byte-queue.js';
 
@@ -174,9 +174,9 @@ class BlockReader {
     let count = 0;
     let length = 0;
     while (length < bytes) length += this.#chunks[count++]!.length;
-    const joined = asBuffer(concat(this.#chunks.slice(0, count)));
-    this.#chunks.splice(0, count, joined);
-    return joined;
+    const whole = asBuffer(joined(this.#chunks.slice(0, count)));
+    this.#chunks.splice(0, count, whole);
+    return whole;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Random } from '@raft/core';
+import { backoffDelayMs, withJitter } from '@raft/core/internal';
 
 /** A connection that stays open this long counts as a success and resets the backoff. */
 export const stableMs = 1000;
@@ -18,9 +19,7 @@ export class Backoff {
 
   /** Returns the delay before the next attempt in milliseconds: a random 50-100% of the nominal delay. */
   next(): number {
-    const nominal = Math.min(this.#maxMs, this.#minMs * 2 ** Math.min(this.#failures, 30));
-    this.#failures += 1;
-    return nominal * (0.5 + this.#random() / 2);
+    return withJitter(backoffDelayMs(this.#minMs, this.#maxMs, this.#failures++), this.#random);
   }
 
   reset(): void {

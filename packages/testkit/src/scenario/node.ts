@@ -1,9 +1,9 @@
 import { EntryType } from '@raft/core';
 import type { Message, NodeId } from '@raft/core';
+import { joined } from '@raft/core/internal';
 import type { Effects, RaftOptions } from '@raft/core/consensus';
 import type { Disk } from '../simulator/core/disk.js';
 import { Host } from '../simulator/core/host.js';
-import { concat } from '../values.js';
 
 /** The names of messages in scripts. */
 const kinds: Readonly<Record<Message['type'], string>> = {
@@ -74,7 +74,7 @@ export class ScriptedNode extends Host {
   snapshotChunks(peer: NodeId, streamId: number): Message[] {
     const { snapshot } = this.disk;
     if (snapshot === undefined) return [];
-    const data = concat(snapshot.chunks);
+    const data = joined(snapshot.chunks);
     const middle = data.length >> 1;
     const parts = [
       { offset: 0, data: data.subarray(0, middle), done: false },
@@ -94,6 +94,6 @@ export class ScriptedNode extends Host {
 
   #restore(): void {
     const chunks = this.disk.snapshot?.chunks;
-    if (chunks !== undefined) this.applied = JSON.parse(new TextDecoder().decode(concat(chunks))) as string[];
+    if (chunks !== undefined) this.applied = JSON.parse(new TextDecoder().decode(joined(chunks))) as string[];
   }
 }

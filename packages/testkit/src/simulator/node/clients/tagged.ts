@@ -1,6 +1,5 @@
 import type { Applied, AttachContext, Codec, CommandVersions, StateMachine } from '@raft/core';
-import { traitsOf } from '@raft/core/internal';
-import { concat } from '../../../values.js';
+import { joined, traitsOf } from '@raft/core/internal';
 import type { Machine } from '../cluster/machine.js';
 
 /** The result of a command, with its log index. */
@@ -20,7 +19,7 @@ export const MACHINE_TAG = 0;
 export function tagged(tag: number, command: Uint8Array): Uint8Array {
   const head = new DataView(new ArrayBuffer(TAG_BYTES));
   head.setUint32(0, tag);
-  return concat([new Uint8Array(head.buffer), command]);
+  return joined([new Uint8Array(head.buffer), command]);
 }
 
 const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
@@ -108,7 +107,7 @@ export function placedCodec(inner: Codec<unknown>): Codec<unknown> {
       const { index, result } = value as PlacedResult;
       const head = new DataView(new ArrayBuffer(INDEX_BYTES));
       head.setFloat64(0, index);
-      return concat([new Uint8Array(head.buffer), inner.encode(result)]);
+      return joined([new Uint8Array(head.buffer), inner.encode(result)]);
     },
     decode(bytes): PlacedResult {
       return { index: viewOf(bytes).getFloat64(0), result: inner.decode(bytes.slice(INDEX_BYTES)) };

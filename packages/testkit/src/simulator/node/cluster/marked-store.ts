@@ -1,6 +1,6 @@
 import type { Applied, LogIndex } from '@raft/core';
+import { joined } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
-import { concat } from '../../../values.js';
 import { digest } from '../../shared/trace.js';
 
 /**
@@ -48,10 +48,10 @@ export class MarkedStore extends KvStateMachine {
 
 async function* withMark(mark: number, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const prefix = [Uint8Array.of(mark)];
-  for await (const chunk of chunks) yield concat([...prefix.splice(0), chunk]);
+  for await (const chunk of chunks) yield joined([...prefix.splice(0), chunk]);
 }
 
 export function createHash(): { update(bytes: Uint8Array): void; digest(): string } {
   const all: Uint8Array[] = [];
-  return { update: (bytes) => void all.push(bytes.slice()), digest: () => digest(concat(all)).toString(16) };
+  return { update: (bytes) => void all.push(bytes.slice()), digest: () => digest(joined(all)).toString(16) };
 }

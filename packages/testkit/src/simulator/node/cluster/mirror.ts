@@ -1,8 +1,9 @@
 import { StorageError } from '@raft/core';
 import type { Entry, LogBatch, LogIndex, NodeId, Restored, SnapshotMeta, Storage, StorageIdentity } from '@raft/core';
+import { joined } from '@raft/core/internal';
 import type { StorageSuiteOptions } from '../../../storage-suite/index.js';
 import type { StorageWorld } from '../../../storage-suite/world.js';
-import { concat, describe } from '../../../values.js';
+import { describe } from '../../../values.js';
 import { messageOf, must, Violation } from '../../shared/violation.js';
 
 /** The storage backend under test, described with the storage suite's options. */
@@ -95,7 +96,7 @@ export class Mirror {
       must(reader !== undefined, () => `the storage of ${this.#id} has no snapshot`);
       const found: Uint8Array[] = [];
       for await (const chunk of reader.chunks()) found.push(chunk.slice());
-      this.#compare('the snapshot', { meta: reader.meta, data: concat(found) }, { meta, data: concat(chunks) });
+      this.#compare('the snapshot', { meta: reader.meta, data: joined(found) }, { meta, data: joined(chunks) });
       await reader.close();
     });
   }
