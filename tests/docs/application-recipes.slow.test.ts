@@ -1,5 +1,6 @@
 // Starts the manual's recipes for applications, with the code, addresses and variables that the pages give. Each instance
 // has its own network namespace and root directory. The only addition to the code is a write.
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -166,7 +167,7 @@ recipe('the service of the tutorial starts with tokens, and survives the replace
   const wait = (): Promise<string> => operator.run(blockWith(membership, 'raft-client members wait'));
   const servers = three.map(start);
   await wait();
-  expect(await operator.run(inlineCode(security, 'APP_TOKEN='))).toBe('5\n');
+  assert.equal(await operator.run(inlineCode(security, 'APP_TOKEN=')), '5\n');
   await expectProtected(operator, 'host-1:7001', 'tcp');
 
   // Node 1 keeps its settings, and node 2 becomes a joining node.
@@ -179,7 +180,7 @@ recipe('the service of the tutorial starts with tokens, and survives the replace
     await wait();
   }
   await stop(servers[2]!);
-  expect(await operator.run(inlineCode(security, 'APP_TOKEN='))).toBe('10\n');
+  assert.equal(await operator.run(inlineCode(security, 'APP_TOKEN=')), '10\n');
 });
 
 recipe('pm2 starts its workers', async (network) => {
