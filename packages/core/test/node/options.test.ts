@@ -144,7 +144,7 @@ describe('the doc comment of each option states its default', () => {
     '`default`': 'default',
     '`systemClock()`': systemClock(),
     '`Math.random`': Math.random,
-    '`silent`': guardLogger(undefined),
+    'the console': guardLogger(undefined),
     '500 to 1000': { min: 500, max: 1000 },
     true: true,
     false: false,
