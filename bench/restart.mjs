@@ -18,7 +18,7 @@ export const flags = {
   commands: toggle('tables log commands, instead of rows'),
 };
 
-/** The bytes of a snapshot that allow one more command before the next snapshot (docs/library/snapshots.md). */
+/** The bytes of a snapshot that allow one more command before the next snapshot (docs/library/storage.md#snapshots). */
 const bytesPerCommand = { 'crash before an early snapshot': 1024, 'crash before the threshold': 128 };
 
 /**

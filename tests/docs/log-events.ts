@@ -31,7 +31,7 @@ the \`event\` field. If you have only a symptom, see [Troubleshooting](docs/oper
 ## Your own logger
 
 \`raft-server\` [writes JSON](apps/server/README.md#logging). Every component takes a \`logger(level, message, fields)\` function, as in
-[the pino recipe](docs/coordination/nestjs-and-pino.md#pino). A service uses its node's logger, and so does a transport that \`startNode\` creates.
+[the pino recipe](docs/reference/join-cluster.md#log-to-pino). A service uses its node's logger, and so does a transport that \`startNode\` creates.
 Storage backends and connectors need their own option.
 
 The levels are \`debug\`, \`info\`, \`warn\` and \`error\`. The wording of a message may change, so match on \`fields.event\`.

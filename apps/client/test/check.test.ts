@@ -29,7 +29,7 @@ it('names the members that differ or were not checked, and exits with 1', async 
       '4   agrees       aaaaaaaaaaaaaaaa',
       'state differs at index 42 on node 2; could not check node 3',
       'fix the cause, make a member with the right state the leader, then run "raft-client check --repair"',
-      'a repair discards the writes that only the replaced members have, even acknowledged ones; see docs/operations/checking-replicas.md\n',
+      'a repair discards the writes that only the replaced members have, even acknowledged ones; see docs/operations/backups.md#check-and-repair-replicas\n',
     ].join('\n'),
   });
 });

@@ -56,7 +56,7 @@ describe('the dashboard reports the problem:', () => {
   it.each<[string, LiveReport]>([
     ['', report()],
     [
-      'The state of node 3 differs from other members at index 8,000. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/checking-replicas.md.',
+      'The state of node 3 differs from other members at index 8,000. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/backups.md#check-and-repair-replicas.',
       report({ 2: { lastCheck: { index: 8000, differing: ['3'] } } }),
     ],
     ['', report({ 2: { lastCheck: { index: 7, differing: ['3'] } }, 3: { lastCheck: { index: 8, differing: [] } } })],

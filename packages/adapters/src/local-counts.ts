@@ -28,7 +28,7 @@ export class LocalCounts {
       this.#warnedAt = now;
       /**
        * @event rate_limit_local During an outage, the rate limiter [counts per
-       * instance](docs/coordination/web-applications.md#during-an-outage).
+       * instance](docs/coordination/key-value-store.md#during-an-outage).
        */
       this.#logger('warn', `the rate limiter is counting per instance: ${error.message}`, {
         event: 'rate_limit_local',

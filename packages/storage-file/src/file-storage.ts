@@ -132,8 +132,8 @@ class FileStorage implements Storage {
     await withContext(`create ${directory}`, () => this.#fileSystem.makeDirectory(directory));
     /**
      * @event storage_degraded The storage backend lacks a [file system feature or
-     * permission](docs/library/storage-backends.md#suitable-volumes), an I/O thread, a [working
-     * lock](docs/library/storage-backends.md#the-data-directory) or a marker file, and continues without it. The
+     * permission](docs/library/storage.md#suitable-volumes), an I/O thread, a [working
+     * lock](docs/library/storage.md#the-data-directory) or a marker file, and continues without it. The
      * message says which.
      */
     const warn = (message: string, error?: Error): void =>

@@ -43,7 +43,7 @@ function conclusionOf(checked: CheckResult): string[] {
   if (members.some(({ status }) => status === 'differs'))
     lines.push(
       'fix the cause, make a member with the right state the leader, then run "raft-client check --repair"',
-      'a repair discards the writes that only the replaced members have, even acknowledged ones; see docs/operations/checking-replicas.md',
+      'a repair discards the writes that only the replaced members have, even acknowledged ones; see docs/operations/backups.md#check-and-repair-replicas',
     );
   return lines;
 }

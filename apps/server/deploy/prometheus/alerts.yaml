@@ -103,7 +103,7 @@ groups:
           ) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/checking-replicas.md.'
+          summary: 'The members of {{ $labels.job }} have different states. Fix the cause, make a member with the right state the leader, then run raft-client check --repair. A repair discards the writes that only the replaced members have, even acknowledged ones. See docs/operations/backups.md#check-and-repair-replicas.'
       - alert: RaftSnapshotsFail
         expr: increase(raft_snapshot_failures_total[15m]) > 0
         labels: { severity: warning }

@@ -121,7 +121,7 @@ async function lock(directory: string, logger: Logger): Promise<() => Promise<vo
   try {
     /**
      * @event archive_lock The archive's directory has only a [weak
-     * lock](docs/library/storage-backends.md#the-data-directory). Make sure that only one archiver uses it.
+     * lock](docs/library/storage.md#the-data-directory). Make sure that only one archiver uses it.
      */
     return await lockDirectory(directory, (message) => logger('warn', message, { event: 'archive_lock' }));
   } catch (cause) {

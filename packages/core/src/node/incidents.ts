@@ -177,7 +177,7 @@ export class Incidents {
 
   #reportOutpaced({ target, writeMs, commitMs }: Outpaced): void {
     /**
-     * @event leader_disk_slow The leader [hands over](docs/operations/tuning.md#slow-disks) because of its slow disk.
+     * @event leader_disk_slow The leader [hands over](docs/operations/monitoring.md#slow-disks) because of its slow disk.
      */
     this.#logger(
       'warn',
@@ -197,7 +197,7 @@ export class Incidents {
     const advice = `lower the heartbeat interval, or restart every member with an election timeout of at least ${2 * configuredMs} ms`;
     /**
      * @event heartbeat_too_slow The leader's heartbeat interval is [too long for a follower's election
-     * timeout](docs/operations/tuning.md#members-with-different-timeouts).
+     * timeout](docs/operations/monitoring.md#members-with-different-timeouts).
      */
     this.#logger('warn', `${problem}; ${advice}`, { event: 'heartbeat_too_slow' });
   }
@@ -220,7 +220,7 @@ export class Incidents {
         ? 'it has stopped making progress (check its disk and its connection)'
         : 'the log grows faster than it can follow (check the node, reduce the write load, or raise retainedBytes)';
     /**
-     * @event peer_lagging A follower is [not catching up](docs/library/snapshots.md#followers-that-do-not-catch-up).
+     * @event peer_lagging A follower is [not catching up](docs/library/storage.md#followers-that-do-not-catch-up).
      */
     this.#logger(
       'warn',
@@ -282,7 +282,7 @@ export class Incidents {
       this.noLeaderReason += `; the cluster has not recorded the storage of ${unverified.join(', ')} yet and cannot rule out a lost disk, so start the missing voters (empty and set to join, if their data is lost)`;
     /**
      * @event no_leader Elections keep failing. Restart or reconnect the listed voters, or see [a lost
-     * majority](docs/operations/deploying-an-application.md#a-lost-majority).
+     * majority](docs/operations/deploying-an-application.md#what-each-kind-of-storage-guarantees).
      */
     if (wiped.length === 0) return this.#logger('warn', this.noLeaderReason, { event: 'no_leader' });
     const advice = `${this.noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;

@@ -138,7 +138,7 @@ export class StallWatch {
 
   #onStall({ action, seconds, extraSeconds }: Operation): void {
     const message = `the disk is not responding (waited ${seconds} s to ${action}); check the volume`;
-    /** @event disk_stalled The disk is [not responding](docs/library/storage-backends.md#hung-disks). */
+    /** @event disk_stalled The disk is [not responding](docs/library/storage.md#hung-disks). */
     if (!this.#isStalled) this.#logger('warn', message, { event: 'disk_stalled' });
     this.#isStalled = true;
     if (this.#giveUp === undefined || seconds < giveUpAfterSeconds + extraSeconds) return;

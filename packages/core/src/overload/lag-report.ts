@@ -47,13 +47,17 @@ export class LagReport implements WorkObserver {
     const share = `${Math.round(queryMs)} of ${Math.round(totalMs)} ms`;
     const costliest = query === undefined ? '' : `; the query ${escapeControls(query)} and its listeners took ${share}`;
     /**
-     * @event subscriptions_behind Subscriptions have exceeded their [time budget](docs/library/reads.md#time-budget),
+     * @event subscriptions_behind Subscriptions have exceeded their [time budget](docs/library/writes-and-reads.md#time-budget),
      * and lag behind the writes. The field `query` names the costliest query, unless the state machine is handwritten.
      * Make it cheaper, or spread the subscribers over more members.
      */
-    this.#logger('warn', `subscriptions are falling behind the writes${costliest}; see docs/library/reads.md`, {
-      event: 'subscriptions_behind',
-      ...(query !== undefined && { query }),
-    });
+    this.#logger(
+      'warn',
+      `subscriptions are falling behind the writes${costliest}; see docs/library/writes-and-reads.md#subscriptions`,
+      {
+        event: 'subscriptions_behind',
+        ...(query !== undefined && { query }),
+      },
+    );
   }
 }

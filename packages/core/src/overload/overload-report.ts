@@ -23,7 +23,7 @@ export class OverloadReport {
   report(message: string): void {
     /**
      * @event overloaded Commands arrive faster than the cluster runs them, so [the excess is
-     * refused](docs/operations/tuning.md#under-overload). Reduce the load, or make the commands cheaper.
+     * refused](docs/operations/monitoring.md#under-overload). Reduce the load, or make the commands cheaper.
      */
     if (!this.isOverloaded) this.#logger('warn', message, { event: 'overloaded' });
     this.#reportedAt = this.#clock.now();

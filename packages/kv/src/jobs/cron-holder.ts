@@ -178,7 +178,7 @@ export class CronHolder {
     const cause = `the run at ${timeText(oldest)} is still in progress; runTimeoutMs limits how long a run can take`;
     /**
      * @event job_blocked A cron run is still in progress when the next is due, and [may
-     * hang](docs/coordination/cron.md#hung-and-failed-runs).
+     * hang](docs/coordination/locks.md#hung-and-failed-runs).
      */
     this.#job.warn('job_blocked', `cannot start its run at ${timeText(due)}: ${cause}`);
   }

@@ -104,7 +104,7 @@ export class Registration implements Due {
     this.#isAnnounced ||= hasSchedule(record, this.settings.schedule);
     if (this.isRemoved && !wasRemoved) {
       /**
-       * @event job_removed Someone [retired the cron job](docs/coordination/cron.md#retire-a-job), so it does not run
+       * @event job_removed Someone [retired the cron job](docs/coordination/locks.md#deploys), so it does not run
        * until an instance registers it again.
        */
       this.warn('job_removed', 'was removed, so it does not run until an instance registers it again');

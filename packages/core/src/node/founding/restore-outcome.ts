@@ -83,7 +83,7 @@ export class RestoreOutcome {
     const { groupId, logger } = this.#options;
     /**
      * @event backup_ignored A cluster already exists, so the node did not restore the backup. [Restore it
-     * again](docs/operations/backups.md#if-the-backup-is-ignored), or remove `restoreFrom` or `--restore-from`.
+     * again](docs/operations/backups.md#restore), or remove `restoreFrom` or `--restore-from`.
      */
     logger(
       'warn',

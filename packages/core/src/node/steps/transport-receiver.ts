@@ -58,7 +58,7 @@ function isValid(message: Message, logger: Logger): boolean {
   const reason = validateMessage(message) ?? validateForwarded(message);
   /**
    * @event malformed_message A peer sent an invalid message. Check that the [versions are
-   * compatible](docs/operations/upgrading.md).
+   * compatible](docs/operations/membership.md#upgrade).
    */
   if (reason !== undefined)
     logger('warn', `dropped a malformed message from ${message.from}: ${reason}`, { event: 'malformed_message' });

@@ -90,7 +90,7 @@ export class AutoDigests {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     /**
-     * @event check_skipped [Automatic checks](docs/operations/checking-replicas.md#the-automatic-check) skip this
+     * @event check_skipped [Automatic checks](docs/operations/backups.md#check-and-repair-replicas) skip this
      * member, so it could differ unnoticed. The message says why.
      */
     options.logger('warn', `automatic checks skip this node, so it could differ unnoticed: ${reason}`, {

@@ -71,7 +71,7 @@ function membersToRepair({ members }: CheckResult, leaderId: NodeId): NodeId[] {
   const [rivals = []] = others.map(({ digest }) => having(digest)).toSorted((a, b) => b.length - a.length);
   if (rivals.length > having(leader.digest).length) {
     throw new InvalidArgumentError(
-      `cannot repair: ${listNodes(rivals)} agree with each other, but not with the leader, node ${leaderId}; if their state is the right one, make one of them the leader with "raft-client transfer-leader" or transferLeadership(), and repair again, which discards the writes that only the other members have; if the leader has the right state, replace their storage one at a time; see docs/operations/checking-replicas.md`,
+      `cannot repair: ${listNodes(rivals)} agree with each other, but not with the leader, node ${leaderId}; if their state is the right one, make one of them the leader with "raft-client transfer-leader" or transferLeadership(), and repair again, which discards the writes that only the other members have; if the leader has the right state, replace their storage one at a time; see docs/operations/backups.md#check-and-repair-replicas`,
     );
   }
   const unchecked = having(undefined);

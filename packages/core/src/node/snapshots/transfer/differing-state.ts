@@ -43,7 +43,7 @@ export class DifferingState {
       const message = `saved ${subject}, to ${path} before a snapshot overwrites it; delete that backup once you no longer need it`;
       /**
        * @event state_saved This member differs, and [saved its
-       * state](docs/operations/checking-replicas.md#saved-states) to `path` before a snapshot overwrote it.
+       * state](docs/operations/backups.md#saved-states) to `path` before a snapshot overwrote it.
        */
       logger('warn', message, { event: 'state_saved', path });
     } catch (error) {

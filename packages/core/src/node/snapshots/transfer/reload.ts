@@ -82,7 +82,7 @@ export class Reload {
     enqueue((now) => raft.wantSnapshot({ term, index }, now));
     await restored;
     /**
-     * @event state_repaired A [repair](docs/operations/checking-replicas.md#respond-to-replicas_differ) replaced this
+     * @event state_repaired A [repair](docs/operations/backups.md#check-and-repair-replicas) replaced this
      * member's state, and discarded the writes that only it had.
      */
     logger('warn', "a repair replaced this node's state with the leader's", { event: 'state_repaired' });
