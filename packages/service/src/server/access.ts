@@ -90,13 +90,13 @@ const purposes: Readonly<Record<ClientRole, string>> = {
 function rejection(needed: ClientRole, caller: Caller | undefined, grant: Grant | undefined): RaftError {
   const need = `${purposes[needed]} requires the ${needed} role`;
   if (caller?.token === undefined) {
-    const advice = 'raft-client reads the token from --token-file or RAFT_TOKEN';
+    const advice = 'pass the token option; raft-client reads the token from --token-file or RAFT_TOKEN';
     return new RaftError('RAFT_UNAUTHENTICATED', `no token was sent, but ${need}; ${advice}`);
   }
   if (grant?.role === undefined) {
     return new RaftError(
       'RAFT_UNAUTHENTICATED',
-      'unknown token; use one that the server is configured with (clientTokens, or raft-server --auth-tokens)',
+      'unknown token; use one that the server is configured with (tokens, clientTokens, or raft-server --auth-tokens)',
     );
   }
   const what = `the token ${JSON.stringify(grant.name)} has the ${grant.role} role, but ${need}`;
