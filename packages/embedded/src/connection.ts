@@ -16,7 +16,7 @@ export interface ConnectOptions {
   readonly tls?: TlsConfig | false | undefined;
   /** Rejects the instances of other clusters. Default: any cluster is accepted. */
   readonly clusterId?: string | undefined;
-  /** The state machine that the members run, which adds `app`. The client uses only its codecs and types. */
+  /** The state machine that the members run, or its factory, which adds `app`. The client uses only its codecs and types. */
   readonly stateMachine?: AppStateMachine | undefined;
   /** The timeout of each call in milliseconds. Default 5000. */
   readonly timeoutMs?: number | undefined;

@@ -199,7 +199,10 @@ export class SetAside {
   }
 }
 
-/** The empty cluster that has displaced the real data may soon be healed or replaced too, which must not erase the copy. */
+/**
+ * The empty cluster that has displaced the real data may soon be healed or replaced too, which must not erase the copy. So
+ * for seven days, that copy is kept if the next one would be smaller, or would be made during healing.
+ */
 function outranks(earlier: Origin, later: Origin): boolean {
   const isRecent = Date.parse(later.copiedAt) - Date.parse(earlier.copiedAt) < protectedMs;
   return isRecent && !earlier.isHealed && (later.isHealed || later.bytes < earlier.bytes);

@@ -40,7 +40,8 @@ export interface CronOptions {
   readonly catchUp?: boolean | undefined;
   /**
    * Milliseconds after which the run of an instance that has died is taken over. The job can pause for this long after
-   * a crash, so lower it for a job that runs every few seconds. At least 100. Default 10,000.
+   * a crash, so lower it for a job that runs every few seconds. It can also pause for about this long in
+   * a new or healed cluster. At least 100. Default 10,000.
    */
   readonly ttlMs?: number | undefined;
   /**

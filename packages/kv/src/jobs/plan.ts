@@ -103,6 +103,8 @@ function hasFinished({ claimed, running }: CronRecord, time: number): boolean {
  * Adds what an instance remembers to a record that was deleted, or went back to an earlier state with its cluster. A
  * claimed time stays claimed and a finished run stays finished, so the order of the two records does not matter.
  * Returns `stored` itself if it lacks nothing.
+ *
+ * An instance that was restarted or cut off does not remember the latest runs, so it can repeat one after such a loss.
  */
 export function restore(stored: CronRecord | undefined, known: CronRecord): CronRecord {
   if (stored === undefined) return { ...known, totals: { completed: 0, failed: 0, interrupted: 0 } };

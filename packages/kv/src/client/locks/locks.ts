@@ -41,10 +41,10 @@ export interface LockHandle extends JobContext {
    * Aborts `signal` and releases the lock. Later calls wait for the first. It never rejects: a lock that was lost, or
    * that could not be released and is left to expire, is logged as a warning.
    *
-   * To avoid waiting for a commit, write `void lock.release()`. The release then shares a commit with the client's next
-   * call, even if that call takes the same lock again. Until then, another client's `tryWithLock` still finds the lock
-   * taken. Close the cluster before the process exits, or a release that has not been sent leaves the lock held until
-   * its TTL ends.
+   * Acquiring and releasing take one commit each. To avoid waiting for the release, write `void lock.release()`. It then
+   * shares a commit with the client's next call, even if that call takes the same lock again. Until then, another
+   * client's `tryWithLock` still finds the lock taken. Close the cluster before the process exits, or a release that has
+   * not been sent leaves the lock held until its TTL ends.
    */
   readonly release: () => Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

@@ -7,7 +7,7 @@ import type { KeyValueResponse } from '../../wire/response.js';
 import { abortedError } from '../signals.js';
 import { type PollPosition, type WatchPoll, WatchPolls } from './watch-polls.js';
 
-/** A change to one key resends the others, so larger batches would make a single change more expensive. */
+/** The most keys that share a request. A change to one resends the others, so more would make each change cost more. */
 const maxBatchKeys = 16;
 
 /** How long keys are polled one by one after a server has ignored the keys of a batch. */

@@ -86,7 +86,8 @@ export class LeadershipGuard {
     if (this.#listed.size === ids.length) this.#allListedAt = now;
     if (missing.length > 0 || this.#listed.size < ids.length) this.#inquire(missing, now);
 
-    // Fact (b) holds from the first listing on, which a DNS cache can delay.
+    // Fact (b) holds from the first listing on, which a DNS cache can delay. So an instance that has found itself in one
+    // lookup never suspends.
     if (settings.completeDiscovery && this.#listed.has(context.id)) {
       this.#safeAt = now;
       this.#overdueAt = undefined;

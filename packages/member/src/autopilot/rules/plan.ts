@@ -222,6 +222,7 @@ export function mayStop(situation: Situation, member: MemberFacts): boolean {
   if (member.mayReturn) {
     const { members, hasApplicants, expectsApplicants } = situation;
     // The directories may be deleted, so the last voters wait to pass the data on to a starting instance.
+    // The handover's timeout limits that wait, by default to 10 s, or 6 s in `raft-server`.
     if (members.some(stays) ? wouldBeStranded(members) : hasApplicants || expectsApplicants) return false;
   }
   if (member.isUrgent) return true;
