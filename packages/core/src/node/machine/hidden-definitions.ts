@@ -5,6 +5,7 @@ import { traitsOf } from './traits.js';
 
 // A node finds a definition's traits through the state machine or one of its codecs. If a wrapper hides all of those, the node would
 // log commands, and every member would run them. Such a definition shows itself only when the node's calls reach it.
+// So if the start does not detect it, the first command fails, or stops the node.
 
 type Call = 'create' | 'encode' | 'apply';
 
