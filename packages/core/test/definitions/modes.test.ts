@@ -125,7 +125,7 @@ describe.each(kinds)('%s', (_, define, version) => {
     await deployMixed(t, odd, oddMode, otherMode);
     expect([t.versions(), t.logged('node_failed')]).toEqual([Array(3).fill(version ?? 0), []]);
     expect(t.node(t.leader()).status().stateMachineVersion?.error).toMatch(
-      /^version 2 logs .* on node \d, but .* on this node/,
+      /^on node \d: version 2 logs .* on node \d, but .* on this node/,
     );
     expect(await t.propose('2', 'add', 'key')).toBe(2);
     await t.deploy(define({ version: 2, previous: withCommands, ...otherMode }), [odd]);
@@ -147,15 +147,14 @@ test.each([single, objects])(
   },
 );
 
-test.each([single, tables])(
-  'a record that arrives after the rehearsal is not reported as a conflict (%#)',
-  async (define) => {
+describe.each([single, tables])('if the record of a member arrives after the rehearsal (%#)', (define) => {
+  async function deployWithLateRecord(leaders: object, members: object): Promise<Tickets> {
     const previous = define({ version: 1, ...commands });
-    const next = define({ version: 2, previous });
+    const next = (own: object) => define({ version: 2, previous, ...own });
     const t = await startTickets(previous);
     await t.propose('1', 'add', 'key');
-    await t.deploy(next, ['1', '2']);
-    await t.restart('1', next, { priority: 9 });
+    await t.deploy(next(leaders), ['1', '2']);
+    await t.restart('1', next(leaders), { priority: 9 });
     await t.clock.until(() => t.leader() === '1', 'member 1 leads');
     let reportsAt = Infinity;
     function delayRecord(message: Message): Message {
@@ -163,17 +162,31 @@ test.each([single, tables])(
         reportsAt = Math.min(reportsAt, t.clock.now() + 100);
       return 'commandNames' in message && t.clock.now() < reportsAt ? { ...message, commandNames: undefined } : message;
     }
-    await t.restart('3', next, {
+    await t.restart('3', next(members), {
       beforeStart() {
         const inner = t.cluster.transport('3');
         const send = inner.send.bind(inner);
         inner.send = (group, messages) => send(group, messages.map(delayRecord));
       },
     });
-    await t.clock.until(() => t.versions().every((each) => each === 2), 'the cluster switches');
-    expect([Number.isFinite(reportsAt), t.errors()]).toEqual([true, []]);
-  },
-);
+    await t.clock.advance(5000);
+    expect(reportsAt).toBeLessThan(Infinity);
+    return t;
+  }
+
+  test('a correct deploy switches without an error', async () => {
+    const t = await deployWithLateRecord({}, {});
+    expect([t.versions(), t.errors()]).toEqual([[2, 2, 2], []]);
+  });
+
+  test('a member with another mode still prevents the switch', async () => {
+    const t = await deployWithLateRecord(commands, {});
+    expect([t.versions(), t.errors()]).toEqual([
+      [1, 1, 1],
+      [expect.stringContaining('on node 3: version 2 logs commands on node 1, but rows')],
+    ]);
+  });
+});
 
 describe('next to the previous release, which records no modes', () => {
   function ofPreviousRelease(release: Release): Release {
@@ -207,7 +220,7 @@ describe('next to the previous release, which records no modes', () => {
       const inner = t.cluster.transport('1');
       const send = inner.send.bind(inner);
       const withoutFlag = (message: Message): Message =>
-        'admin' in message ? { ...message, admin: message.admin?.replace(',"comparesModes":true', '') } : message;
+        'admin' in message ? { ...message, admin: message.admin?.replace(/,"mode":"[^"]*"/, '') } : message;
       Object.assign(inner, { send: (group: string, messages: Message[]) => send(group, messages.map(withoutFlag)) });
       await t.deploy(next({}), ['2', '3']);
       expect(t.errors()).toEqual([expect.stringContaining('on node 2: version 2 logs commands on node 1, but rows')]);

@@ -70,6 +70,7 @@ describe.each([
     const accepted = [
       commented,
       ({ dueAt }: Row) => new Date(dueAt).getTime(),
+      ({ day }: Row) => new Date(`${day}T00:00:00Z`).getTime(),
       ({ dueAt }: Row) => new Date().setTime(dueAt),
       ({ dueAt }: Row) => dueAt ?? expect.fail('pass Date.now() + ttl'),
     ];

@@ -39,13 +39,21 @@ export function validateUnversionedMode(
 const describeMode = (rows: string | undefined): string =>
   rows === undefined ? 'commands' : rows === 'values' ? 'rows' : `rows (${rows} codec)`;
 
-/** Says why a switch to `version` would stop either this node or member `id`, if that member's record shows it. */
+export const modeOf = (versions: Versions, version: number): string => describeMode(versions.rowEncodingOf(version));
+
+/** Says why a switch to `version` would stop either this node or member `id`, which has `mode`. */
+export function compareMode(versions: Versions, version: number, id: NodeId, mode: string): string | undefined {
+  const own = modeOf(versions, version);
+  if (mode === own) return undefined;
+  return `version ${version} logs ${mode} on node ${id}, but ${own} on this node; deploy the same release, with the same replicate and codec, to all members`;
+}
+
+/** Like {@link compareMode}, with the mode in the member's record, which may still describe its earlier release. */
 export function findModeConflict(raft: Raft, versions: Versions, version: number, id: NodeId): string | undefined {
   const record = raft.commandNamesOf(id);
   if (!record) return undefined;
   const [own, modes] = [versions.rowEncodingOf(version), decodeModes(record)];
   // The previous release lists only the tables whose rows it logs. It logs those only for a version that asks for it.
   if (modes.size === 0 && decodeTables(record).length > 0 && own !== 'values') return undefined;
-  if (modes.get(version) === own) return undefined;
-  return `version ${version} logs ${describeMode(modes.get(version))} on node ${id}, but ${describeMode(own)} on this node; deploy the same release, with the same replicate and codec, to all members`;
+  return compareMode(versions, version, id, describeMode(modes.get(version)));
 }
