@@ -89,6 +89,8 @@ export function levelDatabase(options: LevelStorageOptions): ManagedLevelDatabas
  * LevelDB uses the thread pool of Node.js, so raise `UV_THREADPOOL_SIZE` if the application uses it heavily. Entries
  * and snapshots share one write-ahead log, so a snapshot can double the write latency on a disk with slow fsyncs.
  *
+ * With the default `reserveBytes`, it rejects entries when 64 or fewer inodes are free, as on a full disk.
+ *
  * The volume must be able to fsync directories. If it does not report its free space, the backend warns, and stops if
  * the disk fills up.
  *

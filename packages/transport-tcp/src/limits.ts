@@ -7,8 +7,9 @@ import { maxHelloBytes } from './frame.js';
 /** Sizes are in bytes and times are in milliseconds. */
 export interface TcpLimits extends ConnectionLimits {
   /**
-   * Maximum payload size of a frame, and so of a message or request. Larger ones are rejected. This node and its peers
-   * fit their batches to it, and reject a command that cannot reach a quorum. Default 64 MiB.
+   * Maximum payload size of a frame, and so of a message or request. Larger ones are rejected, and receiving one closes
+   * the connection. This node and its peers fit their batches to it, and reject a command that cannot reach a quorum.
+   * Default 64 MiB.
    */
   readonly maxFrameBytes?: number;
   /** Maximum handshake size that a server accepts. A larger handshake closes the connection. Default 4096. */

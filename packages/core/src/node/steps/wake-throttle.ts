@@ -132,7 +132,8 @@ export class WakeThrottle {
 
   /**
    * Whether a stopping leader may name a successor, which campaigns without waiting for a slot. If a process stops
-   * thousands of leaders, only the first ones do. The other groups queue for their elections as after a crash.
+   * thousands of leaders, only the first `MAX_CAMPAIGNS` per maximum election timeout do. The other groups queue for
+   * their elections as after a crash.
    */
   admitSuccessor(now: number): boolean {
     if (now >= this.#process.successors.until) this.#process.successors = { count: 0, until: now + this.#maxMs };
