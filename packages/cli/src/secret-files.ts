@@ -20,7 +20,7 @@ const ambiguous = /^#(?=.*[\p{L}\p{N}])\S{15,}$/u;
 
 /**
  * Returns the secrets in a text, one per line. Blank lines and lines that start with `#` are skipped, and `\#` starts a
- * secret with a literal `#`.
+ * secret with a literal `#`. In the middle of a line, `#` is part of the secret, unlike in `--auth-tokens`.
  *
  * An `ambiguous` line is the secret if the text has no other. Next to another secret, a wrong guess would either
  * admit the holder of a revoked secret or lock out the nodes that still use it, so this throws {@link UsageError}. The

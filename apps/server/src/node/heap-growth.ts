@@ -24,7 +24,7 @@ export function growthPercent(oldBytes: number): number {
   return 100 * Math.min(maxGrowth, Math.floor(budgetBytes / oldBytes));
 }
 
-/** Makes full garbage collections less frequent while the heap is small. */
+/** Makes full garbage collections less frequent while the heap is small. `node --heap-growing-percent=0` turns this off. */
 export function growHeapFaster(): void {
   const isV8Tunable = process.versions['bun'] === undefined && process.versions['deno'] === undefined;
   if (!isV8Tunable || process.execArgv.some((flag) => /^--heap.growing.percent/.test(flag))) return;

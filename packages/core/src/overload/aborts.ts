@@ -39,7 +39,10 @@ export class Aborts {
     this.#servedUntil = now + 2 * waitedMs;
   }
 
-  /** Records an abort, and returns whether it counts as a missed deadline. `isLong` says whether the wait alone suggests that. */
+  /**
+   * Records an abort, and returns whether it counts as a missed deadline. One from `AbortSignal.timeout` always does. `isLong` says
+   * whether the wait alone suggests that, because it has exceeded 500 ms or a tenth of the timeout.
+   */
   aborted(now: number, waitedMs: number, { reason }: AbortSignal, isLong: boolean): boolean {
     const isTimeout = Object(reason).name === 'TimeoutError';
     // Others wait longer and get their results. Taking this wait as their deadline would refuse them in a healthy cluster.

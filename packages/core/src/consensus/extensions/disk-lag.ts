@@ -42,7 +42,7 @@ export class DiskLag {
     return this.#lagMs >= this.#maxLagMs;
   }
 
-  /** Whether this node reports priority 0, so that leadership does not return to it. */
+  /** Whether this node reports priority 0, so that leadership is not transferred back to it. It can still win an election. */
   declinesToLead(now: number): boolean {
     return this.#isBehind || now < this.#pausedUntil;
   }

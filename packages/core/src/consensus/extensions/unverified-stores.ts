@@ -17,6 +17,7 @@ import type { StoreStatus } from './state.js';
 //
 // Any other store may have replaced a lost one, so it counts only if all voters agree. The voters that kept their disks
 // are then among them. Without this exception, a cluster that restarts before it has recorded its stores would be stuck.
+// This rule also affects a founder that starts late, or that restarts just after the first election.
 
 /** A storage backend without store IDs is assumed to be as stable as in the paper. */
 export function isUnverified(state: RaftState, id: NodeId, storeId: string): boolean {

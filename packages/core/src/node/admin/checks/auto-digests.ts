@@ -71,6 +71,7 @@ export class AutoDigests {
     if (this.#longPausesMs > min)
       throw new InvalidArgumentError('its digest blocks the event loop for long enough to cause an election');
     try {
+      // A step that would block the event loop for a third of the election timeout fails the digest, so this member is skipped.
       const digest = compute(digestSource(pauseLimit(clock, min / 3)), pauseLimit(clock, 2 * min));
       const pauseMs = clock.now() - startedAt;
       this.#longPausesMs = pauseMs > min / 2 ? this.#longPausesMs + pauseMs : 0;
