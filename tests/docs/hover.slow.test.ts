@@ -10,6 +10,7 @@ import { joinCluster } from '@raft/embedded';
 import type { CloseOptions, Cluster, ClusterConnection, ConnectOptions, CronJob, CronOptions, JoinOptions } from '@raft/embedded';
 import type { ElectionOptions, IncrementOptions, JsonOptions, KvClient, LeaseOptions, LockOptions, MirrorOptions, OnceOptions, SetOptions } from '@raft/kv';
 import { connect } from '@raft/service';
+import type { BatchOptions, SimulationOptions } from '@raft/testkit';
 // The types of Node.js take seconds to load, and only this one matters here.
 declare global { interface URL { href: string } }
 const users = /*example*/table<{ age: number }>()./*example*/index('byAge', (user) => [user.age])./*example*/unique('byId', (_, id) => [id]);
@@ -54,6 +55,7 @@ await cluster.kv./*text*/set('key', 'value');
 export type Documented = [
   Cluster, ClusterConnection, ConnectOptions, CloseOptions, JoinOptions, CronJob, CronOptions, KvClient, ElectionOptions,
   LeaseOptions, LockOptions, MirrorOptions, OnceOptions, JsonOptions<unknown>, IncrementOptions, SetOptions,
+  SimulationOptions, BatchOptions,
 ];
 `;
 

@@ -282,7 +282,7 @@ export class Incidents {
       this.noLeaderReason += `; the cluster has not recorded the storage of ${unverified.join(', ')} yet and cannot rule out a lost disk, so start the missing voters (empty and set to join, if their data is lost)`;
     /**
      * @event no_leader Elections keep failing. Restart or reconnect the listed voters, or see [a lost
-     * majority](docs/operations/deploying-an-application.md#what-each-kind-of-storage-guarantees).
+     * majority](docs/operations/backups.md#recover-from-a-lost-majority).
      */
     if (wiped.length === 0) return this.#logger('warn', this.noLeaderReason, { event: 'no_leader' });
     const advice = `${this.noLeaderReason}; if the old storage is permanently lost, start a new cluster from the data on this node with`;

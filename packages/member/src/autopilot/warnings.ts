@@ -88,7 +88,7 @@ export class Warnings {
           : `the cluster heals automatically, but is waiting for ${obstacle}`;
       /**
        * @event majority_lost The instance cannot reach a majority of the voters. Restart or reconnect the listed
-       * voters, or see [a lost majority](docs/operations/deploying-an-application.md#what-each-kind-of-storage-guarantees).
+       * voters, or see [a lost majority](docs/operations/backups.md#recover-from-a-lost-majority).
        */
       if (ephemeral) log('error', 'majority_lost', `${what}; ${outlook}`);
       else log('error', 'majority_lost', describeSuggestion(suggestion), { suggestion });

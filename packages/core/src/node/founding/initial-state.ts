@@ -26,9 +26,8 @@ function warnOfReset(logger: Logger): void {
   const message =
     'restoring the state that the cluster began with, because appliedIndex is 0; changes that were not made by commands are discarded';
   /**
-   * @event state_reset The state machine's `appliedIndex` is 0, so the node [restores its first
-   * snapshot](docs/library/handwritten-state-machines.md#on-disk-state). This is expected once if a founder stops or
-   * restarts before the first command.
+   * @event state_reset The state machine's `appliedIndex` is 0, so the node restores its first snapshot. This is
+   * expected once if a founder stops or restarts before the first command.
    */
   logger('warn', message, { event: 'state_reset' });
 }

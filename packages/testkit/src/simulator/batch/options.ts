@@ -18,8 +18,9 @@ export interface BatchOptions {
   readonly workers?: number | undefined;
   /** See {@link SimulationOptions.onlyFaults}. Requires `seeds: 1`. */
   readonly onlyFaults?: readonly number[] | undefined;
-  /** See {@link SimulationOptions}. With a state machine or storage backend under test, all runs share the calling thread. */
+  /** See {@link SimulationOptions.stateMachine}. With this option, all runs share the calling thread. */
   readonly stateMachine?: SimulationOptions['stateMachine'];
+  /** See {@link SimulationOptions.storage}. With this option, all runs share the calling thread. */
   readonly storage?: SimulationOptions['storage'];
   /** Whether the batch fails if it does not cover every situation. Default: false. */
   readonly demandCoverage?: boolean | undefined;
