@@ -103,7 +103,7 @@ async function startShop() {
     },
     async restore(): Promise<void> {
       await Promise.all(ids.map((_, at) => stop(at)));
-      await application.type('mv data data.old');
+      await application.type('mv data data.bad');
       await Promise.any(ids.map((id) => start(`node good.ts ${id} before.backup`).says(/backup_restored/)));
     },
     /** Resolves with a time after all earlier writes, once the archive has passed it. */
