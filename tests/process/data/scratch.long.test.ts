@@ -4,12 +4,13 @@ import type { JoinOptions } from '@raft/embedded';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
+import { previousCommandVersion } from '../../support/releases.js';
 import { modes } from '../../../packages/embedded/test/contract/modes.js';
 
 const patiently = { timeoutMs: 30_000 };
 const indexes = [0, 1, 2];
 
-async function platform() {
+async function platform(common: JoinOptions = {}) {
   const [root, port] = [temporaryDirectory(), await freeBasePort()];
   const discover = indexes.map((index) => `127.0.0.1:${port + index}`);
   const started: current.Cluster[] = [];
@@ -18,7 +19,7 @@ async function platform() {
   const stopAll = async (): Promise<void> => void (await Promise.all(started.map(({ close }) => close())));
   onTestFinished(stopAll);
   async function start(index: number, options: JoinOptions, release = current): Promise<current.Cluster> {
-    const all: JoinOptions = { ephemeral: true, ...options, discover, listen: discover[index], logger };
+    const all: JoinOptions = { ephemeral: true, ...common, ...options, discover, listen: discover[index], logger };
     const cluster = await release.joinCluster(all);
     started.push(cluster);
     await cluster.ready(patiently);
@@ -35,6 +36,9 @@ const applicable = modes({ alone: 'shared, thread', mixed: 'plain' }).filter(
 );
 
 describe.each(applicable)('$name', ({ shared, thread, other }) => {
+  // The deploys return to the previous release, which needs the pin of the release notes.
+  const pin = other === current ? {} : { commandVersion: previousCommandVersion };
+
   it('a restart of all instances in place keeps the data and the history', async () => {
     const { root, start, stopAll, newHistories } = await platform();
     const stateMachine =
@@ -59,7 +63,7 @@ describe.each(applicable)('$name', ({ shared, thread, other }) => {
   });
 
   it('rolling deploys switch from scratch to permanent directories and back, and lose no write', async () => {
-    const { root, start, newHistories } = await platform();
+    const { root, start, newHistories } = await platform(pin);
     const deploy = (index: number, ephemeral: boolean) =>
       start(index, { shared, thread, ephemeral, directory: join(root, `${index}`) }, ephemeral ? other : current);
     const instances = await Promise.all(indexes.map((index) => deploy(index, true)));
@@ -82,7 +86,7 @@ describe.each(applicable)('$name', ({ shared, thread, other }) => {
   });
 
   it('rolling deploys switch from memory to scratch directories and back', async () => {
-    const { root, start, newHistories } = await platform();
+    const { root, start, newHistories } = await platform(pin);
     const inMemory = (index: number) => start(index, {}, other);
     const onDisk = (index: number) => start(index, { shared, thread, directory: join(root, `${index}`) });
     const instances = await Promise.all(indexes.map(inMemory));
