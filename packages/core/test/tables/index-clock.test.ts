@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import { defineTables, table } from '../../src/index.js';
 import type { Row } from './support.js';
 
+// The compiler's libraries for this target lack it.
+declare const Temporal: Row;
+
 const define = (tasks: Row, own: object = {}): Row =>
   defineTables({ version: 1, tables: { tasks }, commands: {}, queries: {}, ...own });
 const overdue = table<Row>().index('overdue', ({ dueAt }) => dueAt < Date.now() && [dueAt]);
