@@ -60,7 +60,8 @@ const hello: Parser<Hello> = {
   }),
   write: encodeHello,
   read: (input) => {
-    const { version: _version, ...rest } = decodeHello(input);
+    // The encoder writes its own version and release.
+    const { version: _version, release: _release, ...rest } = decodeHello(input);
     return rest;
   },
   isDocumented,
@@ -76,7 +77,10 @@ const helloReply: Parser<HelloReply> = {
     identities: identities(rng),
   }),
   write: encodeHelloReply,
-  read: decodeHelloReply,
+  read: (input) => {
+    const { release: _release, ...rest } = decodeHelloReply(input);
+    return rest;
+  },
   isDocumented,
 };
 
