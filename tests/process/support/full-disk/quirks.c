@@ -37,7 +37,11 @@ static int is_held(void) {
 
 int fdatasync(int fd) { return hang(), REAL(fdatasync)(fd); }
 ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t at) { return hang(), REAL(pwrite64)(fd, bytes, length, at); }
-int rename(const char *from, const char *to) { return hang(), is_held() ? -1 : REAL(rename)(from, to); }
+int rename(const char *from, const char *to) {
+  // Node.js saves its compile cache even before it kills itself, and that cache is not on the disk under test.
+  if (strstr(to, getenv("NODE_COMPILE_CACHE"))) return REAL(rename)(from, to);
+  return hang(), is_held() ? -1 : REAL(rename)(from, to);
+}
 int unlink(const char *path) { return is_held() || fails("no deletions", EPERM) ? -1 : REAL(unlink)(path); }
 int link(const char *from, const char *to) { return fails("no hard links", EPERM) ? -1 : REAL(link)(from, to); }
 int flock(int fd, int operation) { return fails("no file locks", ENOLCK) ? -1 : REAL(flock)(fd, operation); }
