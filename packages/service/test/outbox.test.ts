@@ -111,7 +111,8 @@ it.each(seeds)('an outbox delivers each item exactly once (seed %i)', async (eac
     network.heal();
   }
   await clock.until(() => new Set(deliveries).size === ids.length, 'every item is delivered', 60_000);
-  await clock.advance(2500);
+  // A cut silently drops the response to a poll, and the client polls again after 15 s.
+  await clock.advance(17_500);
   expect(deliveries.toSorted()).toEqual(ids);
   expect(viewed.at(-1)).toEqual([]);
 });

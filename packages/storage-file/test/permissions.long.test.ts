@@ -4,13 +4,7 @@ import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 
 /** Opens a storage under the permission model, and returns its warnings and its error. */
 function openWith(...allowed: string[]): string {
-  const known = process.allowedNodeEnvironmentFlags;
-  const flags = [
-    known.has('--permission') ? '--permission' : '--experimental-permission',
-    '--allow-fs-read=*',
-    ...allowed,
-  ];
-  if (known.has('--allow-net')) flags.push('--allow-net');
+  const flags = ['--permission', '--allow-fs-read=*', '--allow-net', ...allowed];
   const source = `
     import { fileStorage } from '${new URL('../dist/index.js', import.meta.url).href}';
     const storage = fileStorage({ directory: process.argv[1], logger: (level, message) => console.log(level, message) });
@@ -22,7 +16,10 @@ function openWith(...allowed: string[]): string {
 
 test('locks the directory without the permission to run child processes', (context) => {
   if (process.platform !== 'linux') context.skip('only Linux uses the flock command');
-  expect(openWith('--allow-fs-write=*')).toMatch(/^(warn cannot start the I\/O thread.*\n)?$/);
+  // Node.js 26 denies fsync whatever is allowed, so the storage gets past the lock, and fails at its first file.
+  expect(openWith('--allow-fs-write=*')).toMatch(
+    /^warn cannot start the I\/O thread.*\ncannot create .*store: fdatasync API is disabled.*\n$/,
+  );
 });
 
 test('names a permission that it cannot work without', () => {

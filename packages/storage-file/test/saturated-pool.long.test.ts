@@ -76,20 +76,22 @@ describe('with a saturated thread pool', () => {
     },
   );
 
-  test('under the permission model, it uses the pool and warns, or does not open if fsync is denied', () => {
-    const flag = process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission';
-    const allowed = ['--allow-fs-read=*', '--allow-fs-write=*', '--allow-child-process', '--allow-worker'];
-    if (process.allowedNodeEnvironmentFlags.has('--allow-net')) allowed.push('--allow-net');
-    const flags = [flag, ...allowed, '--no-warnings'];
-    // Node.js 26 denies fsync whatever is allowed.
-    const probe = `fs.promises.open('.').then((file) => file.sync()).then(() => 'ok', (error) => error.code).then(console.log)`;
-    const isDenied = run(process.execPath, [...flags, '-e', probe]) === 'ERR_ACCESS_DENIED\n';
+  // Node.js 26 denies fsync whatever is allowed.
+  test('under the permission model, it warns that it has no I/O thread, and does not open without fsync', () => {
+    const allowed = [
+      '--allow-fs-read=*',
+      '--allow-fs-write=*',
+      '--allow-child-process',
+      '--allow-worker',
+      '--allow-net',
+    ];
     const source = `process.on('unhandledRejection', (error) => console.log(error.code, error.message)); import('${url.href}')`;
-    const output = run(process.execPath, [...flags, '-e', source], { SATURATE: 'no' });
-    expect(output.split(/(?<=\n)/)).toEqual(
-      isDenied
-        ? [expect.stringMatching(/^RAFT_STORAGE_IO cannot create .*Permission Model/)]
-        : [expect.stringMatching(/^warn: .*permission model/), printed(false)],
-    );
+    const output = run(process.execPath, ['--permission', ...allowed, '--no-warnings', '-e', source], {
+      SATURATE: 'no',
+    });
+    expect(output.split(/(?<=\n)/)).toEqual([
+      expect.stringMatching(/^warn: .*permission model/),
+      expect.stringMatching(/^RAFT_STORAGE_IO cannot create .*Permission Model/),
+    ]);
   });
 });

@@ -172,6 +172,9 @@ export function createMachine(shape: Shape, environment: Environment): Machine {
     openSnapshots++;
     try {
       if (shape.streams) {
+        // Only with the system clock does the node start in a separate timer, where no codec can overwrite a chunk.
+        if (shape.sharesBuffer && shape.isolation === 'none')
+          await new Promise<void>((resolve) => process.defer(resolve));
         await wait('snapshot');
         for (const record of records(read)) {
           yield encodeRecord(record);
