@@ -70,7 +70,7 @@ it('finds the API and the manual by search, fits a phone, and runs the playgroun
   await page.locator('#tsd-nav-container').getByText('The Raft library').waitFor();
   await follow('startNode', /core\.startNode$/);
   await page.getByRole('heading', { name: 'Function startNode' }).waitFor();
-  await follow('fencing token', /Locks and leader jobs/);
+  await follow('fencing token', /Locks and jobs/);
   await page.getByRole('heading', { name: /fencing tokens/ }).waitFor();
 
   await page.getByRole('link', { name: 'Playground', exact: true }).first().click();
