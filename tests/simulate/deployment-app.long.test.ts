@@ -1,3 +1,4 @@
+import { OverloadedError } from '@raft/core';
 import { expect, test } from 'vitest';
 import { simulateDeployment } from './deployment/simulation.js';
 import type { Scenario } from './deployment/world.js';
@@ -18,7 +19,12 @@ const survivorJoinsEmptyCluster: Scenario = async (world) => {
   await world.ready(world.startMany(3));
   reconnect();
   world.discovery.clear();
-  await world.serving(60_000);
+  await world.serving(60_000).catch(async (error: unknown) => {
+    if (!(error instanceof OverloadedError)) throw error;
+    // The survivor's long outage counts as an overload, whose refusals end within a timeout of the recovery.
+    await world.sleep(5000);
+    await world.serving(60_000);
+  });
   await world.settle();
   expect(survivor.state).toBe('ready');
 };

@@ -100,19 +100,23 @@ it.each(seeds)('an outbox delivers each item exactly once (seed %i)', async (eac
   const viewed: string[][] = [];
   client.subscribe(['pending', limit], (pending) => void viewed.push(pending));
 
+  let wasCut = false;
   for (const id of ids) {
     await done(leader.propose(['add', id]));
     if (random() < 0.5) continue;
     const catchUp = lag(String(1 + below(2)));
     // The client may move to the member that lags.
-    if (random() < 0.2) network.cut('client', String(1 + below(2)));
+    if (random() < 0.2) {
+      network.cut('client', String(1 + below(2)));
+      wasCut = true;
+    }
     await clock.advance(below(60));
     catchUp();
     network.heal();
   }
   await clock.until(() => new Set(deliveries).size === ids.length, 'every item is delivered', 60_000);
   // A cut silently drops the response to a poll, and the client polls again after 15 s.
-  await clock.advance(17_500);
+  await clock.advance(wasCut ? 17_500 : 2500);
   expect(deliveries.toSorted()).toEqual(ids);
   expect(viewed.at(-1)).toEqual([]);
 });

@@ -1,4 +1,3 @@
-import { OverloadedError } from '@raft/core';
 import type { Address, LogLevel, Membership, NodeId } from '@raft/core';
 import { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
 import { EventQueue } from '../../../packages/testkit/src/simulator/shared/event-queue.js';
@@ -231,17 +230,7 @@ export class World {
   /** Waits until the instances are members of one cluster, and a write through each of them succeeds. */
   async serving(timeoutMs: number, instances: readonly Instance[] = this.running): Promise<void> {
     await this.until('one working cluster', timeoutMs, () => instances.every((one) => this.#isServing(one)));
-    const write = async ({ client }: Instance): Promise<void> => {
-      try {
-        await client!.write(2000);
-      } catch (error) {
-        if (!(error instanceof OverloadedError)) throw error;
-        // A long outage counts as an overload, whose refusals end within the default timeout of the recovery.
-        await this.sleep(5000);
-        await client!.write(2000);
-      }
-    };
-    await Promise.all(instances.map(write));
+    await Promise.all(instances.map(({ client }) => client!.write(2000)));
   }
 
   /** Waits until every instance is a member and the voters are back at the target, and then checks the data. */

@@ -24,8 +24,9 @@ export function readAhead(
   let isRead = false;
   let isClosed = false;
 
-  // A slice starts in a separate timer, so no caller can run a codec between a `yield` and the copy, and overwrite a
-  // buffer that both use. A test may not advance its own clock while it waits for a snapshot.
+  // A slice starts in a separate timer, so that no caller runs a codec between a `yield` and the copy, and overwrites a
+  // buffer that both use. That does not cover a stream that awaits the same promise as a caller.
+  // A test may not advance its own clock while it waits for a snapshot.
   const isRealTime = clock === systemClock();
   const nextSlice = (): Promise<void> =>
     new Promise((resolve) => (isRealTime ? clock.setTimer(clock.now(), resolve) : clock.defer(resolve)));
