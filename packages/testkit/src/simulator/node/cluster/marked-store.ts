@@ -21,9 +21,9 @@ export class MarkedStore extends KvStateMachine {
   /** The store's own digest needs `node:crypto`, and this simulator also runs in browsers. */
   override get digest(): () => Promise<string> {
     return async () => {
-      const hash = createHash();
-      for await (const chunk of this.snapshot()) hash.update(chunk);
-      return hash.digest();
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of this.snapshot()) chunks.push(chunk);
+      return digest(withoutHistory(joined(chunks))).toString(16);
     };
   }
 
@@ -44,6 +44,22 @@ export class MarkedStore extends KvStateMachine {
       yield chunk.subarray(start);
     }
   }
+}
+
+/** The kinds of snapshot blocks that hold the watch history. */
+const historyKinds = new Set([5, 6]);
+
+/** Returns the mark and the contents of the other blocks. The history's length differs between correct replicas. */
+function withoutHistory(snapshot: Uint8Array): Uint8Array {
+  const view = new DataView(snapshot.buffer, snapshot.byteOffset, snapshot.byteLength);
+  const parts = [snapshot.subarray(0, 1)];
+  for (let at = 1; at < snapshot.length;) {
+    // A block has its length, a checksum, and a body that starts with its kind.
+    const end = at + 8 + view.getUint32(at, true);
+    if (!historyKinds.has(snapshot[at + 8]!)) parts.push(snapshot.subarray(at + 9, end));
+    at = end;
+  }
+  return joined(parts);
 }
 
 async function* withMark(mark: number, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
