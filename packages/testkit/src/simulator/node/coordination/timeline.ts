@@ -23,6 +23,8 @@ export interface TimedCommand {
 
 /** Tolerance for rounding errors in clock arithmetic, in milliseconds. */
 const EPSILON_MS = 1e-6;
+/** The previous index of the tick with which a sole voter reports its start. */
+const RESTART_TICK = Number.MAX_SAFE_INTEGER - 2;
 /** A leader may count from this long before its tick entered the log. The expirer's grace period makes up for it. */
 const MAX_BACKDATE_MS = 30;
 
@@ -75,7 +77,8 @@ export class Timeline {
     const { model } = this;
     const { keys, tickIndex } = model;
     const leases = model.listLeases();
-    const result = model.apply(index, command);
+    const isRestart = command.tick?.previousIndex === RESTART_TICK;
+    const result = model.apply(index, isRestart ? this.#expiryAtRestart(member, index) : command);
     const timed = {
       index,
       term,
@@ -92,10 +95,24 @@ export class Timeline {
       canonical(found) === canonical(result),
       () => `the ${command.body} at ${index} returns ${canonical(found)}, but the model gives ${canonical(result)}`,
     );
-    for (const lifetime of model.expired) this.#checkExpiry(member, timed, lifetime);
+    for (const lifetime of isRestart ? [] : model.expired) this.#checkExpiry(member, timed, lifetime);
     if (model.tickIndex !== tickIndex) this.#checkTick(timed);
     if (command.expire || command.revokeLease) this.#checkDeletions(member, timed, keys);
     this.#count(timed, leases);
+  }
+
+  /**
+   * A sole voter deletes the keys that have expired while it was down, by its wall clock. That clock is arbitrary here, so
+   * any key with a TTL may go. The `downtime` level checks which ones.
+   */
+  #expiryAtRestart(member: NodeMember, index: LogIndex): kvV1.Command.$Properties {
+    const answer = query(member, { type: 'changes', from: index });
+    const changes = answer.type === 'changes' ? answer.changes.filter(({ revision }) => revision === index) : [];
+    const keys = changes.map(({ key }) => ({
+      key,
+      ttlIndex: this.model.keys.get(textOf(key))?.ttl?.renewedIndex ?? 0,
+    }));
+    return { expire: { keys } };
   }
 
   /** The most time that the clock of any node can have measured since `index` entered the log. */
