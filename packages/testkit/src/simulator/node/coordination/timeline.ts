@@ -97,6 +97,8 @@ export class Timeline {
     );
     for (const lifetime of isRestart ? [] : model.expired) this.#checkExpiry(member, timed, lifetime);
     if (model.tickIndex !== tickIndex) this.#checkTick(timed);
+    // This tick dates from the start of the process, so later ticks cannot be measured from its entry.
+    if (isRestart) model.tickIndex = index;
     if (command.expire || command.revokeLease) this.#checkDeletions(member, timed, keys);
     this.#count(timed, leases);
   }
