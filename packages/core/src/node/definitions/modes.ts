@@ -36,16 +36,17 @@ export function validateUnversionedMode(
   return logsCommands ? modeError(0, undefined) : undefined;
 }
 
-const describeMode = (rows: string | undefined): string =>
-  rows === undefined ? 'commands' : rows === 'values' ? 'rows' : `rows (${rows} codec)`;
+const describeMode = (mode: string): string =>
+  mode === 'commands' ? mode : mode === 'values' ? 'rows' : `rows (${mode} codec)`;
 
-export const modeOf = (versions: Versions, version: number): string => describeMode(versions.rowEncodingOf(version));
+/** The encoding of the version's rows, or `commands`. */
+export const modeOf = (versions: Versions, version: number): string => versions.rowEncodingOf(version) ?? 'commands';
 
 /** Says why a switch to `version` would stop either this node or member `id`, which has `mode`. */
 export function compareMode(versions: Versions, version: number, id: NodeId, mode: string): string | undefined {
   const own = modeOf(versions, version);
   if (mode === own) return undefined;
-  return `version ${version} logs ${mode} on node ${id}, but ${own} on this node; deploy the same release, with the same replicate and codec, to all members`;
+  return `version ${version} logs ${describeMode(mode)} on node ${id}, but ${describeMode(own)} on this node; deploy the same release, with the same replicate and codec, to all members`;
 }
 
 /** Like {@link compareMode}, with the mode in the member's record, which may still describe its earlier release. */
@@ -55,5 +56,5 @@ export function findModeConflict(raft: Raft, versions: Versions, version: number
   const [own, modes] = [versions.rowEncodingOf(version), decodeModes(record)];
   // The previous release lists only the tables whose rows it logs. It logs those only for a version that asks for it.
   if (modes.size === 0 && decodeTables(record).length > 0 && own !== 'values') return undefined;
-  return compareMode(versions, version, id, describeMode(modes.get(version)));
+  return compareMode(versions, version, id, modes.get(version) ?? 'commands');
 }
