@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.6
       - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       # This test runs `pnpm docs:site` and `pnpm docs:api`, and checks every link in the site.

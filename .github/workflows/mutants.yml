@@ -20,5 +20,5 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.6
       - run: npx -y pnpm@12.31.0 test:mutants --part ${{ matrix.part }}/4

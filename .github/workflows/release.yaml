@@ -22,7 +22,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.6
       - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: .ci/run

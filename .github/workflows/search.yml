@@ -29,7 +29,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.6
       # Root is needed for the tests that mount file systems or create network namespaces.
       - run: sudo git config --global --add safe.directory "$PWD"
       - run: sudo env "PATH=$PATH" npx -y pnpm@12.31.0 test:search --minutes 120 ${{ matrix.arguments }}
@@ -49,5 +49,5 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 26
+          node-version: ^26.6
       - run: npx -y pnpm@12.31.0 explore --deep

@@ -146,7 +146,7 @@ function installWindowsNode() {
   const node = join(directory, 'node-26-win-64/node.exe');
   if (existsSync(node)) return node;
   if (!has('micromamba')) throw new Skip('needs micromamba to install Node.js for Windows');
-  const spec = ['--override-channels', '--channel', 'conda-forge', '--platform', 'win-64', 'nodejs=26'];
+  const spec = ['--override-channels', '--channel', 'conda-forge', '--platform', 'win-64', 'nodejs>=26.6,<27'];
   const { stdout } = spawnSync('micromamba', ['search', ...spec], { encoding: 'utf8' });
   if (!/\b26\.\d+\.\d+/.test(stdout)) throw new Skip('cannot find Node.js 26 for Windows on conda-forge');
   run(root, ['micromamba', 'create', '--yes', '--quiet', '--prefix', dirname(node), ...spec]);

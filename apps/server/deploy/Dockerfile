@@ -1,6 +1,6 @@
 # One node of the replicated key-value store, built from this repository:
 #   docker build -t raft-server -f apps/server/deploy/Dockerfile .
-# `--build-arg BASE=IMAGE` selects another base image, which must have Node.js, npm and a `node` user.
+# `--build-arg BASE=IMAGE` selects another base image, which must have Node.js 26.6 or newer, npm and a `node` user.
 ARG BASE=node:26-trixie-slim
 
 FROM $BASE AS build
