@@ -95,20 +95,27 @@ describe.each(archives)('the archive of %s', (_source, recording) => {
       { cause: 'checkpoint' },
     ]);
   });
-
-  test('loses nothing until it gets a retention, and does not take one that is shorter than its history', async () => {
-    const directory = unpacked(recording.archive);
-    const client = await start(unpacked(recording.data));
-    vi.useFakeTimers({ toFake: ['Date'], now: events.at(-1)!.time + 30 * DAY_MS, shouldAdvanceTime: true });
-    onTestFinished(() => void vi.useRealTimers());
-    const logger = vi.fn();
-    await client.propose(['reprice', 'a', 300]);
-    await archive(client, directory, { once: true, logger });
-    expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('--keep'), { event: 'archive_retention' });
-    await archive(client, directory, { once: true, keepMs: 7 * DAY_MS, logger });
-    expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('cannot shorten'), expect.anything());
-    await archive(client, directory, { once: true, keepMs: 90 * DAY_MS });
-    expect((await archiveStatus(directory)).keepMs).toBe(90 * DAY_MS);
-    expect((await collect(readChanges(directory, { since: 0 }))).slice(0, events.length)).toEqual(events);
-  });
 });
+
+describe.each(archives.filter(([source]) => ['a9175d6f', 'f5570e83'].includes(source)))(
+  'the archive of %s, which stores no retention',
+  (_source, recording) => {
+    const { events } = recording.feeds[0]!;
+
+    test('loses nothing until it gets a retention, and does not take one that is shorter than its history', async () => {
+      const directory = unpacked(recording.archive);
+      const client = await start(unpacked(recording.data));
+      vi.useFakeTimers({ toFake: ['Date'], now: events.at(-1)!.time + 30 * DAY_MS, shouldAdvanceTime: true });
+      onTestFinished(() => void vi.useRealTimers());
+      const logger = vi.fn();
+      await client.propose(['reprice', 'a', 300]);
+      await archive(client, directory, { once: true, logger });
+      expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('--keep'), { event: 'archive_retention' });
+      await archive(client, directory, { once: true, keepMs: 7 * DAY_MS, logger });
+      expect(logger).toHaveBeenCalledWith('warn', expect.stringContaining('cannot shorten'), expect.anything());
+      await archive(client, directory, { once: true, keepMs: 90 * DAY_MS });
+      expect((await archiveStatus(directory)).keepMs).toBe(90 * DAY_MS);
+      expect((await collect(readChanges(directory, { since: 0 }))).slice(0, events.length)).toEqual(events);
+    });
+  },
+);

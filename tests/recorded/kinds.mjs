@@ -21,6 +21,9 @@ const firstWith = {
   rows: '73de5d2c',
   rowResults: '73de5d2c',
   archive: 'f5570e83',
+  values: '79b2cab8b',
+  archiveHeaders: '79b2cab8b',
+  typedRows: '79b2cab8b',
 };
 
 /** @typedef {keyof typeof firstWith} Kind */

@@ -12,12 +12,15 @@ import { buildEarlier } from '../../scripts/earlier.mjs';
 import { pack, unpack } from './directories.mjs';
 import { commits, hasKind } from './kinds.mjs';
 import { recordArchive } from './release-archive.mjs';
+import { recordArchiveHeaders } from './release-archive-headers.mjs';
 import { ids, recordCluster, recordScratch } from './release-cluster.mjs';
 import { contentsOf, notebook, recordedTtlMs } from './release-data.mjs';
 import { recordJoint } from './release-joint.mjs';
 import { applications, recordReplay } from './release-replay.mjs';
 import { recordRows, rowSetups } from './release-rows.mjs';
 import { shops } from './release-tables.mjs';
+import { recordTypedRows } from './release-typed-rows.mjs';
+import { recordValues, valueSetups } from './release-values.mjs';
 
 const [commit, built] = process.argv.slice(2);
 if (commit === undefined) throw new Error('usage: node tests/recorded/record-release.mjs COMMIT [BUILT_CHECKOUT]');
@@ -118,6 +121,10 @@ async function write({ node, kv, app }, phase) {
     await kv.set(name('updated'), '1', { ttlMs });
     await kv.json(name('')).update('updated', (count) => count + 1);
   }
+  if (commandVersion >= 5) {
+    await kv.set(name('counted'), '1');
+    await kv.increment(name('counted'), 1, { ttlMs });
+  }
   await kv.set(name('expired'), 'x', { ttlMs: 1 });
   while (await kv.get(name('expired'))) await sleep(10);
   const [lease, revoked] = [await kv.lease({ ttlMs }), await kv.lease({ ttlMs })];
@@ -197,6 +204,13 @@ const recorders = {
   scratch: (directory) => recordScratch(library, directory),
   joint: (directory) => recordJoint(library, directory),
   archive: (directory) => recordArchive(library, directory),
+  async values(directory) {
+    const values = {};
+    for (const setup of valueSetups) values[setup] = await recordValues(library, setup, join(directory, setup));
+    return values;
+  },
+  archiveHeaders: (directory) => recordArchiveHeaders(library, directory),
+  typedRows: (directory) => recordTypedRows(library, checkout, directory),
 };
 for (const name of Object.keys(applications)) recorders[name] = (directory) => recordReplay(library, name, directory);
 
