@@ -41,10 +41,7 @@ describe.each(applicable)('$name', ({ shared, thread, other }) => {
 
   it('a restart of all instances in place keeps the data and the history', async () => {
     const { root, start, stopAll, newHistories } = await platform();
-    const stateMachine =
-      other === current
-        ? new URL('../../../packages/embedded/test/thread-machine.mjs', import.meta.url)
-        : new URL('../../../packages/embedded/test/logged-machine.mjs', import.meta.url);
+    const stateMachine = new URL('../../../packages/embedded/test/thread-machine.mjs', import.meta.url);
     const startAll = () =>
       Promise.all(
         indexes.map((index) =>

@@ -29,15 +29,15 @@ it.for(
   `under load, a cluster of ${commit} upgrades and moves to rows: $kind at version $firstVersion with $api`,
   async ({ kind, firstVersion, api }, { skip }) => {
     skip(!knowsCommit(commit), `this clone does not contain commit ${commit}`);
-    const unchanged: AppRelease = { application: 'payments', kind, firstVersion, version: firstVersion };
-    const commands: AppRelease = { ...unchanged, replicate: 'commands' };
+    const withoutMode: AppRelease = { application: 'payments', kind, firstVersion, version: firstVersion };
+    const commands: AppRelease = { ...withoutMode, replicate: 'commands' };
     const rows: AppRelease = { ...commands, version: firstVersion + 1 };
-    const cluster = await LedgerCluster.start(api, { ...unchanged, checkout: await builtRelease(commit) });
+    const cluster = await LedgerCluster.start(api, { ...commands, checkout: await builtRelease(commit) });
     await cluster.waitForWrites();
 
     async function upgradeAfterRefusal(id: Id, ignored?: string): Promise<void> {
       const before = contentsOf(join(cluster.directory, id), ignored);
-      await expect(cluster.start(id, unchanged)).rejects.toThrow("add replicate: 'commands'");
+      await expect(cluster.start(id, withoutMode)).rejects.toThrow("add replicate: 'commands'");
       expect(contentsOf(join(cluster.directory, id), ignored)).toEqual(before);
       await cluster.start(id, commands);
       await cluster.waitForWrites();

@@ -1,5 +1,5 @@
-// A cluster of f5570e83 could listen on the network without TLS or tokens. These tests follow the release notes' steps
-// for such a cluster, under load, with each member on its own machine.
+// A cluster that listens on the network without TLS or tokens gets tokens during an upgrade, under load, with each member on its own
+// machine.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -18,7 +18,7 @@ const peerList = ids.map((id) => `${id}=${peers[id]}`).join();
 const clusterToken = 'a-cluster-token-for-tests';
 
 /** The settings that one rolling restart gives to the members. */
-type Stage = 'unchanged' | 'insecure' | 'optional tokens' | 'tokens';
+type Stage = 'open' | 'insecure' | 'optional tokens' | 'tokens';
 
 interface Subject {
   readonly name: string;
@@ -32,7 +32,7 @@ const application = (checkout: string, role: string, options: object): string =>
 function server(name: string, transport: Subject['transport'], members: (id: string) => string): Subject {
   const tokens = '--auth-tokens tokens --cluster-token-file cluster.token';
   const flags = {
-    unchanged: '',
+    open: '',
     insecure: '--insecure',
     'optional tokens': `${tokens} --cluster-token-optional`,
     tokens,
@@ -52,7 +52,7 @@ function embedded(name: string, members: (id: string) => object): Subject {
     command(checkout, id, stage, admin) {
       const tokens = { clusterToken, clientTokens: { admin } };
       const options = {
-        unchanged: {},
+        open: {},
         insecure: { insecure: true },
         'optional tokens': { ...tokens, insecure: true },
         tokens,
@@ -62,17 +62,12 @@ function embedded(name: string, members: (id: string) => object): Subject {
   };
 }
 
-const paths: readonly (readonly Stage[])[] = [
-  ['optional tokens', 'tokens'],
-  ['insecure', 'optional tokens', 'tokens'],
-];
-
 const cases = [
   embedded('joinCluster with discover', () => ({ discover: 'raft.internal:7001' })),
   server('raft-server with --peers', 'grpc', (id) => `--id ${id} --peers ${peerList}`),
   server('raft-server with --discover', 'tcp', () => '--discover raft.internal:7001'),
   embedded('joinCluster with peers', (id) => ({ id, peers })),
-].flatMap((subject) => paths.map((stages) => ({ ...subject, stages, steps: stages.join(', ') })));
+];
 
 const acknowledgedBy = ({ output }: RunningProgram): string[] => output().match(/^load\/[\w-]{36}$/gm) ?? [];
 
@@ -83,78 +78,82 @@ function filesOf(machine: Machine): Record<string, string> {
   return Object.fromEntries(files.map((name) => [name, readFileSync(join(directory, name), 'base64')]));
 }
 
-test.for(cases)('$name loses no write in an upgrade through $steps', { timeout: 600_000 }, async (subject, context) => {
-  context.skip(!knowsCommit(previousRelease), `this clone does not contain commit ${previousRelease}`);
-  const network = new Network(context);
-  const old = await builtRelease(previousRelease);
-  const operator = network.add();
-  const token = (await operator.run('raft-server token --name admin --role admin --add-to tokens')).trim();
-  const variables: Record<string, string> = {
-    RAFT_PEERS: addresses.join(),
-    RAFT_TRANSPORT: subject.transport,
-    RAFT_TIMEOUT: '60s',
-  };
+test.for(cases)(
+  '$name loses no write in an upgrade that adds tokens',
+  { timeout: 600_000 },
+  async (subject, context) => {
+    context.skip(!knowsCommit(previousRelease), `this clone does not contain commit ${previousRelease}`);
+    const network = new Network(context);
+    const old = await builtRelease(previousRelease);
+    const operator = network.add();
+    const token = (await operator.run('raft-server token --name admin --role admin --add-to tokens')).trim();
+    const variables: Record<string, string> = {
+      RAFT_PEERS: addresses.join(),
+      RAFT_TRANSPORT: subject.transport,
+      RAFT_TIMEOUT: '60s',
+    };
 
-  const writers: RunningProgram[] = [];
-  function start(machine: Machine, command: string): RunningProgram {
-    writers.push(machine.start(command));
-    return writers.at(-1)!;
-  }
-  const members = ids.map((id) => {
-    const machine = network.add(`host-${id}`, 'raft.internal');
-    machine.write('tokens', readFileSync(operator.pathOf('tokens')));
-    machine.write('cluster.token', clusterToken);
-    return { id, machine, program: start(machine, subject.command(old, id, 'unchanged', token)) };
-  });
-  // The client stays on the previous release.
-  const startClient = (credentials: object): RunningProgram =>
-    start(operator, application(old, subject.transport, { peers: addresses, ...credentials }));
-  let client = startClient({});
-
-  async function waitForMembers(): Promise<void> {
-    await operator.run('raft-client members wait', variables);
-    await client.says(new RegExp(`^(load/.*\\n){${acknowledgedBy(client).length + 10}}`));
-    for (const { program } of members) await program.says(/"event":"up"|^load\//m);
-  }
-  await waitForMembers();
-
-  const [first] = members as [(typeof members)[number]];
-  await stop(first.program);
-  const files = filesOf(first.machine);
-  const refused = await first.machine.start(subject.command(root, first.id, 'unchanged', token)).ended;
-  expect(refused).toMatchObject({
-    code: expect.toBeOneOf([1, 2]),
-    stderr: expect.stringContaining('cannot listen on'),
-  });
-  expect(Object.keys(files)).not.toEqual([]);
-  expect(filesOf(first.machine)).toEqual(files);
-  first.program = start(first.machine, subject.command(old, first.id, 'unchanged', token));
-  await waitForMembers();
-
-  for (const stage of subject.stages) {
-    if (stage === 'optional tokens') {
-      await stop(client);
-      client = startClient({ token });
-      variables['RAFT_TOKEN'] = token;
+    const writers: RunningProgram[] = [];
+    function start(machine: Machine, command: string): RunningProgram {
+      writers.push(machine.start(command));
+      return writers.at(-1)!;
     }
-    for (const member of members) {
-      await stop(member.program);
-      member.program = start(member.machine, subject.command(root, member.id, stage, token));
-      await waitForMembers();
-    }
-  }
+    const members = ids.map((id) => {
+      const machine = network.add(`host-${id}`, 'raft.internal');
+      machine.write('tokens', readFileSync(operator.pathOf('tokens')));
+      machine.write('cluster.token', clusterToken);
+      return { id, machine, program: start(machine, subject.command(old, id, 'insecure', token)) };
+    });
+    // The client stays on the previous release.
+    const startClient = (credentials: object): RunningProgram =>
+      start(operator, application(old, subject.transport, { peers: addresses, ...credentials }));
+    let client = startClient({});
 
-  await stop(client);
-  const acknowledged = writers.flatMap(acknowledgedBy);
-  const stored = new Set(
-    (await operator.run('raft-client list load/ --limit 1000000', variables)).match(/load\/[\w-]{36}/g),
-  );
-  expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
-  await operator.run('raft-client check', variables);
-  const { RAFT_TOKEN: _token, ...anonymous } = variables;
-  const outcome = await operator.start('raft-client set key value', anonymous).ended;
-  expect(outcome).toMatchObject({ stdout: '', stderr: expect.stringContaining('token') });
-  // A failed write would have ended an application.
-  for (const { program } of members) expect(program.child.exitCode).toBeNull();
-  console.log(`${subject.name}, ${subject.steps}: ${acknowledged.length} writes acknowledged, none lost`);
-});
+    async function waitForMembers(): Promise<void> {
+      await operator.run('raft-client members wait', variables);
+      await client.says(new RegExp(`^(load/.*\\n){${acknowledgedBy(client).length + 10}}`));
+      for (const { program } of members) await program.says(/"event":"up"|^load\//m);
+    }
+    await waitForMembers();
+
+    const [first] = members as [(typeof members)[number]];
+    await stop(first.program);
+    const files = filesOf(first.machine);
+    const refused = await first.machine.start(subject.command(root, first.id, 'open', token)).ended;
+    expect(refused).toMatchObject({
+      code: expect.toBeOneOf([1, 2]),
+      stderr: expect.stringContaining('cannot listen on'),
+    });
+    expect(Object.keys(files)).not.toEqual([]);
+    expect(filesOf(first.machine)).toEqual(files);
+    first.program = start(first.machine, subject.command(old, first.id, 'insecure', token));
+    await waitForMembers();
+
+    for (const stage of ['optional tokens', 'tokens'] as const) {
+      if (stage === 'optional tokens') {
+        await stop(client);
+        client = startClient({ token });
+        variables['RAFT_TOKEN'] = token;
+      }
+      for (const member of members) {
+        await stop(member.program);
+        member.program = start(member.machine, subject.command(root, member.id, stage, token));
+        await waitForMembers();
+      }
+    }
+
+    await stop(client);
+    const acknowledged = writers.flatMap(acknowledgedBy);
+    const stored = new Set(
+      (await operator.run('raft-client list load/ --limit 1000000', variables)).match(/load\/[\w-]{36}/g),
+    );
+    expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
+    await operator.run('raft-client check', variables);
+    const { RAFT_TOKEN: _token, ...anonymous } = variables;
+    const outcome = await operator.start('raft-client set key value', anonymous).ended;
+    expect(outcome).toMatchObject({ stdout: '', stderr: expect.stringContaining('token') });
+    // A failed write would have ended an application.
+    for (const { program } of members) expect(program.child.exitCode).toBeNull();
+    console.log(`${subject.name}: ${acknowledged.length} writes acknowledged, none lost`);
+  },
+);

@@ -24,7 +24,8 @@ function record(db, name, id, fields) {
   const { balance, recent } = account;
   const charge = { id, account: name, sequence, balance, recent: [...recent], ...fields };
   db.charges.set(`${name}/${String(sequence).padStart(8, '0')}`, charge);
-  if (id.startsWith('declined')) throw new Error('the charge was declined');
+  if (id.startsWith('declined'))
+    throw Object.assign(new RangeError(`the charge ${id} was declined`), { code: 'DECLINED', balance });
   return charge;
 }
 

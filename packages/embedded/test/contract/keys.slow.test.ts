@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { type Instance, modes } from './modes.js';
 import { forever, increasing, invalid, read, take, text, untilLogged } from './support.js';
 
-describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start, isMixed }) => {
+describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 
@@ -266,8 +266,7 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       requests.mockClear();
       const changes = await Promise.all(watches.map((watch) => watch.next()));
       expect(changes.map(({ value }) => [text(value.key), value.revision])).toEqual(keys.map((key) => [key, revision]));
-      // The previous release ignores the keys of a batch, so the client stops batching.
-      if (round > 0 && !isMixed) expect(requests.mock.calls.filter(([{ keys }]) => keys?.length)).toHaveLength(2);
+      if (round > 0) expect(requests.mock.calls.filter(([{ keys }]) => keys?.length)).toHaveLength(2);
     }
   });
 

@@ -19,7 +19,6 @@ const restarts: Record<string, (cluster: TestCluster) => Promise<Instance>> = {
       await cluster[id].stopMachine();
       instances.push(await cluster.start(id));
     }
-    // In a mixed cluster with `shared`, `a` has been rolled back to a release that ignores the history in its snapshot.
     return instances[1]!;
   },
   async 'a full restart'({ a, b, c, start }) {
@@ -28,7 +27,6 @@ const restarts: Record<string, (cluster: TestCluster) => Promise<Instance>> = {
   },
   async 'a rolling replacement with empty members'(cluster) {
     await cluster.lead(cluster.b);
-    // Replace `c` last, because an earlier release does not pass the watch history on.
     const instances: Instance[] = [];
     for (const id of ['a', 'b', 'c'] as const) {
       await cluster[id].stopMachine();

@@ -8,12 +8,11 @@ import { forever } from './support.js';
 
 const patient = { timeoutMs: 60_000 };
 
-describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start, isMixed }) => {
+describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start }) => {
   let a: Instance, b: Instance;
   beforeAll(async () => ({ a, b } = await start()).close);
 
-  const title = isMixed ? 'restarts a TTL until all members are upgraded' : 'keeps the deadline of a key';
-  it(`update ${title}, and renews it with ttlMs`, async () => {
+  it('update keeps the deadline of a key, and renews it with ttlMs', async () => {
     const codes = a.kv.json<number>('codes/');
     const gapMs = 200;
     await codes.set('ada', 0, { ttlMs: forever });
@@ -24,7 +23,7 @@ describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start, isM
       const leftMs = (await b.kv.ttl('codes/ada'))!;
       // A TTL that started again is no older than the call.
       const isRenewed = forever - leftMs < performance.now() - calledAt + gapMs / 2;
-      expect(isRenewed).toBe(isMixed || ttlMs !== undefined);
+      expect(isRenewed).toBe(ttlMs !== undefined);
     }
     expect(await codes.get('ada')).toMatchObject({ value: 2 });
   });
