@@ -36,9 +36,3 @@ export function resultLost(cause: RaftError): RaftError {
   const message = `the command was applied, but its result is lost: ${cause.message}`;
   return new RaftError('RAFT_RESULT_FORGOTTEN', message, { cause, maybeDone: true });
 }
-
-/** For a response that lacks a field which every supported release sends. Continuing without it would give a wrong result. */
-export function serverTooOld(action: string): RaftError {
-  const message = `cannot ${action}: the server is too old for this client; upgrade it, or use the client of its release`;
-  return new RaftError('RAFT_CHANNEL_REFUSED', message);
-}

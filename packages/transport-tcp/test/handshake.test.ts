@@ -182,7 +182,7 @@ describe('the connecting side', () => {
   });
 
   test('says that a peer is too old, even if its absence would not be worth a warning', async () => {
-    const server = await rawServer({ nodeId: '2', maxEnvelopeBytes: 0 });
+    const server = await rawServer({ nodeId: '2', release: RELEASE - 2 });
     const { transport } = await world.start({ nodeId: '1', logger: log.logger });
     transport.setPeers('g', new Map([['2', server.address]]), undefined, () => true);
     await until(() => log.at('warn').length > 0, 'a log line');

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createNode, defineObjects, defineStateMachine, defineTables, EntryType, table } from '../../src/index.js';
 import type { Message, StateMachine } from '../../src/index.js';
-import { traitsOf, withTraits } from '../../src/internal.js';
+import { traitsOf } from '../../src/internal.js';
 import { testCluster } from '../node/support/cluster.js';
 import { startTickets } from '../node/support/tickets.js';
 import type { Tickets } from '../node/support/tickets.js';
@@ -188,47 +188,6 @@ describe.each([single, tables])('if the record of a member arrives after the reh
   });
 });
 
-describe('next to the previous release, which records no modes', () => {
-  function ofPreviousRelease(release: Release): Release {
-    return () => {
-      const machine = release();
-      const traits = traitsOf(machine);
-      return withTraits(machine, { ...traits, rowLog: traits.rowLog && { ...traits.rowLog, encodings: new Map() } });
-    };
-  }
-
-  test('tables that ask for rows switch', async () => {
-    const previous = tables(commands);
-    const next = tables({ version: 2, previous, replicate: 'rows' });
-    const t = await startTickets(previous);
-    await t.propose('1', 'add', 'key');
-    await t.deploy(next, ['1']);
-    await t.deploy(ofPreviousRelease(next), ['2']);
-    await t.deploy(next, ['3']);
-    expect([t.versions(), t.errors()]).toEqual([[2, 2, 2], []]);
-  });
-
-  test.each([single, tables])(
-    'a follower refuses the switch of a leader that compares no modes (%#)',
-    async (define) => {
-      const previous = define({ version: 1, ...commands });
-      const next = (own: object) => define({ version: 2, previous, ...own });
-      const t = await startTickets(previous);
-      await t.propose('1', 'add', 'key');
-      await t.restart('1', next(commands), { priority: 9 });
-      await t.clock.until(() => t.leader() === '1', 'member 1 leads');
-      const inner = t.cluster.transport('1');
-      const send = inner.send.bind(inner);
-      const withoutFlag = (message: Message): Message =>
-        'admin' in message ? { ...message, admin: message.admin?.replace(/,"mode":"[^"]*"/, '') } : message;
-      Object.assign(inner, { send: (group: string, messages: Message[]) => send(group, messages.map(withoutFlag)) });
-      await t.deploy(next({}), ['2', '3']);
-      expect(t.errors()).toEqual([expect.stringContaining('on node 2: version 2 logs commands on node 1, but rows')]);
-      expect(t.versions()).toEqual([1, 1, 1]);
-    },
-  );
-});
-
 test.each([single, objects])('a cluster without a version or a command already refuses rows (%#)', async (define) => {
   const t = await startTickets(define(commands), undefined, noSnapshots);
   await t.clock.advance(2000);
@@ -240,7 +199,7 @@ test.each([single, objects])('a cluster without a version or a command already r
   expect(t.logged('node_failed').slice(before)).toMatchObject([{ id: '3', message: expect.stringMatching(step) }]);
 });
 
-test('a definition without a version lists $rows as a command, so that the previous release refuses its log', async () => {
+test('a definition without a version lists $rows as a command, so that a release without rows refuses its log', async () => {
   const t = await startTickets(single(), ['1']);
   await t.propose('1', 'add');
   const configurations = t.cluster
@@ -271,7 +230,7 @@ test.each(kinds)('%s rejects a command that a release without rows has appended'
   expect([await t.propose('1', 'add', 'key'), t.errors()]).toEqual([2, []]);
 });
 
-test('a replay skips the receipts of the previous release', async () => {
+test('a replay skips the receipts of earlier releases', async () => {
   const t = await startTickets(tables(commands), ['1']);
   await t.propose('1', 'add', 'key');
   await appendAfterCrash(

@@ -164,16 +164,4 @@ describe('a batch', () => {
     expect(consumers.filter(({ outcome }) => outcome.settled)).toEqual([]);
     client.close();
   });
-
-  it('splits up if the server ignores its keys', async () => {
-    const { clock, servers, client, consumers } = await scripted();
-    servers.asked.pop()!.answer({ watch: { changes: [change('other', 2), change('k1', 3)], nextRevision: 4 } });
-    await clock.advance(1);
-    expect(consumers.map(({ seen }) => seen)).toEqual([[1], [1, 3], [1]]);
-    const sent = servers.asked.map(
-      ({ request: { watch } }) => `${Buffer.from(watch!.key!).toString()} ${watch!.fromRevision}`,
-    );
-    expect(sent.toSorted()).toEqual(['k0 4', 'k1 4', 'k2 4']);
-    client.close();
-  });
 });

@@ -123,7 +123,7 @@ export abstract class Outbound {
   protected refuse(reason: string, reply?: HelloReply): void {
     this.state = 'refused';
     this.#failure = reply && replyFailure(this.options.hello, reply);
-    this.#isTooOld = reply !== undefined && isReplyTooOld(this.options.hello, reply);
+    this.#isTooOld = reply !== undefined && isReplyTooOld(reply);
     this.destroy(reason);
   }
 

@@ -25,7 +25,7 @@ export interface MemberCallsHost {
  * Administrative calls from one member to another, over any transport. They bypass the Raft core.
  *
  * They travel in an extra field of ReadIndex and its response, because a node closes the connection when it receives a
- * message type that it does not know, but skips an unknown field. A node that predates these calls therefore sees a
+ * message type that it does not know, but skips an unknown field. If a transport drops that field, the member sees a
  * harmless read, and its plain response tells the caller so.
  *
  * A call takes two round trips. The first fetches a ticket, which shows that the member is alive and understands the

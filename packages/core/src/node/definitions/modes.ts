@@ -3,7 +3,7 @@ import { switchKindOf, switchRowsOf } from '../../consensus/extensions/version-s
 import type { Raft } from '../../consensus/raft.js';
 import type { InvalidArgumentError } from '../../errors.js';
 import type { Configuration, Entry, NodeId } from '../../types.js';
-import { decodeModes, decodeTables } from '../commands/command-names.js';
+import { decodeModes } from '../commands/command-names.js';
 import { modeError } from '../machine/row-log.js';
 import type { MachineTraits } from '../machine/traits.js';
 import type { Versions } from '../machine/versions.js';
@@ -53,8 +53,5 @@ export function compareMode(versions: Versions, version: number, id: NodeId, mod
 export function findModeConflict(raft: Raft, versions: Versions, version: number, id: NodeId): string | undefined {
   const record = raft.commandNamesOf(id);
   if (!record) return undefined;
-  const [own, modes] = [versions.rowEncodingOf(version), decodeModes(record)];
-  // The previous release lists only the tables whose rows it logs. It logs those only for a version that asks for it.
-  if (modes.size === 0 && decodeTables(record).length > 0 && own !== 'values') return undefined;
-  return compareMode(versions, version, id, modes.get(version) ?? 'commands');
+  return compareMode(versions, version, id, decodeModes(record).get(version) ?? 'commands');
 }

@@ -10,9 +10,6 @@ import { type PollPosition, type WatchPoll, WatchPolls } from './watch-polls.js'
 /** The most keys that share a request. A change to one resends the others, so more would make each change cost more. */
 const maxBatchKeys = 16;
 
-/** How long keys are polled one by one after a server has ignored the keys of a batch. */
-const unsupportedMs = 600_000;
-
 /** After these errors, a poll for one key may still succeed. */
 const keyErrorCodes: ReadonlySet<string> = new Set(['RAFT_HISTORY_GONE', 'RAFT_INVALID_ARGUMENT']);
 
@@ -55,7 +52,6 @@ export class KeyBatches {
   readonly #polls: WatchPolls;
   readonly #queued = new Set<Waiter>();
   #isScheduled = false;
-  #unsupportedUntil = Number.NEGATIVE_INFINITY;
 
   static of(dispatcher: Dispatcher<KeyValueResponse>): KeyBatches {
     return instances.getOrInsertComputed(WatchPolls.of(dispatcher), (polls) => new KeyBatches(dispatcher, polls));
@@ -100,10 +96,9 @@ export class KeyBatches {
       ({ poll }) => `${poll.cursor.next} ${poll.cursor.timeoutMs} ${poll.waitMs}`,
     );
     this.#queued.clear();
-    const size = this.#options.clock.now() < this.#unsupportedUntil ? 1 : maxBatchKeys;
     for (const group of groups.values()) {
       const byKey = [...Map.groupBy(group, ({ poll }) => poll.key).values()];
-      for (let at = 0; at < byKey.length; at += size) void this.#run(byKey.slice(at, at + size).flat());
+      for (let at = 0; at < byKey.length; at += maxBatchKeys) void this.#run(byKey.slice(at, at + maxBatchKeys).flat());
     }
   }
 
@@ -127,7 +122,7 @@ export class KeyBatches {
       for (;;) {
         const { changes, next } = await this.#polls.share(name, from, poll);
         from = Math.max(from, next);
-        if (changes.length > 0) return this.#deliver(batch, keys, { changes, next: from });
+        if (changes.length > 0) return this.#deliver(batch, { changes, next: from });
         for (const waiter of batch.waiters) waiter.poll.cursor.next = from;
       }
     } catch (error) {
@@ -139,10 +134,8 @@ export class KeyBatches {
     }
   }
 
-  #deliver({ waiters }: Batch, keys: ReadonlySet<string>, { changes, next }: KvChanges): void {
+  #deliver({ waiters }: Batch, { changes, next }: KvChanges): void {
     const byKey = Map.groupBy(changes, ({ key }) => toBinary(key));
-    // A server that does not know `keys` sees no selection, and returns the changes to all keys.
-    if (!keys.isSupersetOf(byKey)) this.#unsupportedUntil = this.#options.clock.now() + unsupportedMs;
     for (const waiter of waiters) {
       const own = byKey.get(waiter.poll.key);
       if (own !== undefined) waiter.resolve({ changes: own, next });
