@@ -94,13 +94,21 @@ it.each([
   },
 );
 
-it('a session of cluster.app stores the details of a rejection that the log holds', async () => {
-  const stateMachine = defineStateMachine({ initial: {}, commands: { raise }, queries: {} });
-  const node = await (await startCluster(stateMachine, { bootstrap: { 1: '1' } })).leader();
-  for (const name of ['text', 'nested'] as const) {
-    const stored = errorToProto(await errorOf(node.propose(['raise', name])), true);
-    expect(shapeOf(errorFrom(stored).error.cause)).toEqual(shapeOf(throwers[name]()));
-  }
+it('a session of cluster.app stores only the code of a rejection, like the log', async () => {
+  const node = await (await startCluster(unversioned, { bootstrap: { 1: '1' } })).leader();
+  expect(errorToProto(await errorOf(node.propose(['fail', 'SOLD_OUT'])), true)).toEqual({
+    code: 'RAFT_COMMAND_REJECTED',
+    message: 'the command was rejected; this member has only the code of its error',
+    maybeDone: true,
+    causeCodeString: 'SOLD_OUT',
+  });
+});
+
+it('a session of cluster.app stores the details of a rejection that an earlier release has logged', () => {
+  const logged = { error: 'sold out', code: 'SOLD_OUT', fields: { left: 0 } };
+  const rejection = unversioned().resultCodec!.decode(new TextEncoder().encode(JSON.stringify(logged)));
+  const { error } = errorFrom(errorToProto(rejection, true));
+  expect(error).toMatchObject({ message: 'sold out', cause: { code: 'SOLD_OUT', left: 0 } });
 });
 
 it('tells a client of the previous release what it expects of a query that throws', () => {

@@ -1,4 +1,5 @@
-import { isBytes, isError, isInstance } from '@raft/core/internal';
+import { CommandRejectedError } from '@raft/core';
+import { isBytes, isError, isInstance, storedOf } from '@raft/core/internal';
 
 // Replacements for Node's `Buffer` and `node:util` in the parts that also run in browsers.
 
@@ -11,6 +12,8 @@ export function describe(value: unknown): string {
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
   if (isInstance(value, Date)) return `Date ${value.getTime()}`;
+  // Members agree only on what they store of a rejection.
+  if (value instanceof CommandRejectedError) return `${value.name} ${describe(storedOf(value))}`;
   if (isError(value) || isInstance(value, RegExp)) return String(value);
   if (isInstance(value, ArrayBuffer)) return describe(new Uint8Array(value));
   if (isBytes(value)) return `bytes ${value.length === 0 ? '' : value.toHex()}`;

@@ -2,6 +2,7 @@ import { checkType } from '../util/check-arguments.js';
 import { checkCallOptions } from '../util/check-options.js';
 import type { InternalProposeOptions, ProposeOptions, RaftNode } from '../node/api.js';
 import type { LogIndex } from '../types.js';
+import { forLog } from '../util/for-log.js';
 import { isError } from '../util/realms.js';
 
 /** The subset of the `@opentelemetry/api` `Tracer` that {@link proposeTraced} uses. */
@@ -54,7 +55,7 @@ export async function proposeTraced<Command, Result>(
   try {
     return await node.propose(command, traced);
   } catch (error) {
-    span.recordException(isError(error) ? error : String(error));
+    span.recordException(isError(error) ? (forLog(error) as Error) : String(error));
     span.setStatus({ code: errorStatus });
     throw error;
   } finally {

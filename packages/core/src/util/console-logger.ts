@@ -1,5 +1,6 @@
 import type { Logger } from '../logger.js';
 import { escapeControls } from './escape-controls.js';
+import { forLog } from './for-log.js';
 import { isError } from './realms.js';
 import { attempt, describeThrown, messageOf } from './thrown.js';
 
@@ -35,7 +36,9 @@ export const consoleLogger: Logger = (level, message, fields) => {
     count > MAX_RECORDS_PER_MINUTE
       ? `omitting further records of this event for up to a minute; set the logger option to get all of them${tag}`
       : // Messages can contain text from the network. Indenting the error keeps its lines from passing for records.
-        escapeControls(shorten(message)) + tag + (error === undefined ? '' : ` ${indent(formatError(error, []))}`);
+        escapeControls(shorten(message)) +
+        tag +
+        (error === undefined ? '' : ` ${indent(formatError(forLog(error), []))}`);
   // With a second argument, a `%` in the text would be a format specifier.
   attempt(() => console.error(`raft ${level}: ${text}`));
 };

@@ -21,6 +21,11 @@ export function failureKey(value: unknown): string {
   return `${codes} ${describeThrown(value)}`;
 }
 
+export function codeOf(thrown: unknown): string | number | undefined {
+  const code = attempt((): unknown => Object(thrown).code);
+  return typeof code === 'string' || Number.isFinite(code) ? (code as string | number) : undefined;
+}
+
 /** Engines give this error no code. Bun ends the message with a period. */
 export const isStackOverflow = (error: unknown): boolean =>
   isInstance(error, RangeError) && /^Maximum call stack size exceeded\.?$/.test(error.message);

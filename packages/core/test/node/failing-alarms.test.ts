@@ -63,7 +63,7 @@ describe('with logged commands, an alarm that throws', () => {
     await t.run(t.node(t.leader()).transferLeadership());
     await t.clock.advance(1000);
     expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(1), 1]);
-    expect(t.logged('alarm_failed')[0]?.message).toContain('toLowerCase');
+    expect(t.logged('alarm_failed')[0]?.message).toContain('failed: a command was rejected');
     await t.propose('1', 'repair', 'a');
     await t.clock.advance(2000);
     expect([await t.readAll('charges', 'a'), failing()]).toEqual([thrice(2), undefined]);

@@ -242,7 +242,7 @@ describe('an alarm', () => {
   });
 
   test.each([
-    ['throws', () => JSON.parse(''), 'the alarm of "a" failed: Unexpected end of JSON input'],
+    ['throws', () => JSON.parse(''), 'the alarm of "a" failed: a command was rejected'],
     ['does not move its deadline', () => {}, 'its deadline has not moved after 5 runs'],
   ])('that %s is reported, and backs off to a minute', async (_, body, message) => {
     const times = new Set<number>();

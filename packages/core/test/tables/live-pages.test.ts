@@ -117,5 +117,5 @@ test('commands and alarms reject through with the message of earlier releases', 
   await expect(write(listOf({ through }))).rejects.toThrow(message);
   await write((db) => db.b.set('due', {}));
   await t.clock.advance(50);
-  expect(t.errors()).toEqual([expect.stringContaining(message)]);
+  expect(t.errors()).toEqual([expect.stringContaining('rejected with the code RAFT_INVALID_ARGUMENT')]);
 });

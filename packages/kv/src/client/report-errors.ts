@@ -1,5 +1,5 @@
 import type { Logger } from '@raft/core';
-import { guard, logFailure } from '@raft/core/internal';
+import { forLog, guard, logFailure } from '@raft/core/internal';
 
 /**
  * Returns the function that reports the errors of a background task: the application's `onError`, or else a warning
@@ -11,7 +11,7 @@ export function errorReporter(
   summary: string,
   event: string,
 ): (error: unknown) => void {
-  const warn = (error: unknown): void => logger('warn', `${summary}: ${describe(error)}`, { event, error });
+  const warn = (error: unknown): void => logger('warn', `${summary}: ${describe(forLog(error))}`, { event, error });
   return onError === undefined ? warn : guard(onError, logFailure(logger, 'onError'));
 }
 

@@ -1,7 +1,7 @@
 // The records of cron jobs and of `once`, stored as JSON in ordinary keys. Times are milliseconds since the epoch, on
 // the clock of the instance that wrote them.
 import type { Clock } from '@raft/core';
-import { describeThrown, isError, isInstance } from '@raft/core/internal';
+import { describeThrown, forLog, isError, isInstance } from '@raft/core/internal';
 
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
@@ -88,7 +88,8 @@ export interface OnceRecord {
 export const maxErrorLength = 200;
 
 /** Describes anything that a job can throw, in a bounded length. */
-export function errorText(error: unknown): string {
+export function errorText(thrown: unknown): string {
+  const error = forLog(thrown);
   try {
     if (!isError(error)) return describeThrown(error).slice(0, maxErrorLength);
     // A failed `fetch` or database connection names its reason only in a nested error.

@@ -137,7 +137,7 @@ export class RowLogStream {
       const command = commandOf(entry);
       if (command !== undefined) {
         const data = this.#ownCommand(command);
-        if (data !== undefined) entries.push({ kind: 'command', index, data });
+        if (data !== undefined) entries.push({ kind: 'command', index, data: log.withoutReply(data) });
         continue;
       }
       const time = timeOf(entry);

@@ -31,7 +31,7 @@ export const oneOfEach: readonly Message[] = [
       { index: 2 ** 40 + 1, term: 5, type: 0, data: new Uint8Array() },
       { index: 2 ** 40 + 2, term: 7, type: 1, data: pattern(300, 1) },
       { index: 2 ** 40 + 3, term: 7, type: 2, data: pattern(1, 2) },
-      { index: 2 ** 40 + 4, term: 7, type: 4, data: pattern(20, 3) },
+      { index: 2 ** 40 + 4, term: 7, type: 4, data: pattern(20, 3), unstored: pattern(200, 4) },
     ],
     quiesce: false,
   },

@@ -5,6 +5,7 @@ import { realTime } from '../../util/real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import { isError } from '../../util/realms.js';
+import type { RowLog } from '../machine/row-log.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
@@ -69,6 +70,11 @@ export class LoggedProposals {
   #ranges: LoggedRange[] = [];
   #abandoned = 0;
   #appliedTerm: Term = 0;
+  readonly #rowLog: Pick<RowLog, 'withDetails'> | undefined;
+
+  constructor(rowLog?: Pick<RowLog, 'withDetails'>) {
+    this.#rowLog = rowLog;
+  }
 
   /** Records that the next `count` commands of the proposal were appended, starting at `index`. */
   add(proposal: Proposal, count: number, index: LogIndex, term: Term, isOwn: boolean): void {
@@ -112,9 +118,11 @@ export class LoggedProposals {
       if (range.proposal.hasEnded) continue;
       while (range.count > 0 && range.index < end) {
         const at = range.index - first;
+        const { term, unstored } = entries[at] as Entry;
         // No log contains an entry without the entries before it, so one conflict decides the rest of the range.
-        if ((entries[at] as Entry).term !== range.term) range.fail(new ProposalDroppedError(range.index));
-        else range.settle(outcomes[at]);
+        if (term !== range.term) range.fail(new ProposalDroppedError(range.index));
+        else if (unstored === undefined || this.#rowLog === undefined) range.settle(outcomes[at]);
+        else range.settle(this.#rowLog.withDetails(outcomes[at], unstored));
       }
       if (range.count > 0) ranges[kept++] = range;
       if (entries.length <= MAX_SLOW_ENTRIES) range.proposal.reportProgress();

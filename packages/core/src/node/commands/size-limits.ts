@@ -98,7 +98,8 @@ export class SizeLimits {
   /** Whether the message holds a single entry, which the transport drops for its size. */
   isUnsendable(message: Message): message is AppendEntries {
     if (message.type !== 'appendEntries' || message.entries.length !== 1) return false;
-    const isLarge = message.entries[0]!.data.length > this.#commonBytes;
+    const { data, unstored } = message.entries[0]!;
+    const isLarge = data.length + (unstored?.length ?? 0) > this.#commonBytes;
     return isLarge && this.#limits?.validateSize(this.#groupId, message) !== undefined;
   }
 

@@ -5,6 +5,7 @@ import type { Raft } from '../../consensus/raft.js';
 import { AbortedError, RaftError } from '../../errors.js';
 import type { JobContext } from '../../job.js';
 import type { Logger } from '../../logger.js';
+import { forLog } from '../../util/for-log.js';
 import { describeThrown } from '../../util/thrown.js';
 import { EntryType } from '../../types.js';
 import type { LogIndex, Term } from '../../types.js';
@@ -198,7 +199,7 @@ export class LeaderJobs {
       return job.task(context);
     });
     if (failure !== undefined) {
-      const [{ error }, backoffMs] = [failure, job.restarts.failed(clock.now())];
+      const [error, backoffMs] = [forLog(failure.error), job.restarts.failed(clock.now())];
       logger('error', `a whileLeader job failed: ${describeThrown(error)}`, { event: 'job_failed', error, backoffMs });
     }
     run.hasReturned = true;

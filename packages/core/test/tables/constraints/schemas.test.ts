@@ -94,12 +94,12 @@ describe.each(Object.entries(libraries))('%s', (_, schemas) => {
     expect(t.logged('rows_invalid')).toEqual([]);
   });
 
-  test('a check that throws makes the row invalid, without its message', async () => {
+  test('a check that throws makes the row invalid, and its message stays out of the log', async () => {
     const t = await startRows(release(schemas.throwing), ['1']);
     await t.propose('1', set('x', { site: '1' }));
     const { code, message } = await violationOf(t.propose('1', set('x', { site: 'hunter2' })));
     expect([code, message]).toEqual(['RAFT_INVALID_ROW', expect.stringContaining('a check of the schema threw')]);
-    expect(message).not.toContain('hunter2');
+    expect(JSON.stringify(t.entries())).not.toContain('hunter2');
   });
 
   test('a rejected value of any type stays out of the log', async () => {
@@ -126,13 +126,14 @@ test('a message keeps its own words and limits', async () => {
   expect(message).toBe('invalid row a["x"]: n: Too small: expected number to be >0');
 });
 
-test('a value of another field is hidden too, even if the issue expects it', async () => {
+test('a message that quotes another field reaches the caller, but not the log', async () => {
   const schema = type({ pw: 'string', again: 'string' }).narrow(
     (row, ctx) => row.pw === row.again || ctx.mustBe(row.pw),
   );
   const t = await startRows(release(schema), ['1']);
   const { message } = await violationOf(t.propose('1', set('x', { pw: 'hunter2', again: 'hunter3' })));
-  expect(message).toBe('invalid row a["x"]: must be …');
+  expect(message).toBe('invalid row a["x"]: must be hunter2');
+  expect(JSON.stringify(t.entries())).not.toContain('hunter');
 });
 
 test('an invalid row is reported as such if a lookup finds it first', async () => {
@@ -189,7 +190,10 @@ test('older invalid rows are reported by the leader, and can be read, repaired a
   const [next] = t.followers();
   await t.lead(next);
   expect(t.logged('rows_invalid').slice(before)).toMatchObject([
-    { id: next, message: expect.stringMatching(/rejects 3 stored rows.*a\["p"]: cents: .*received …$/) },
+    {
+      id: next,
+      message: expect.stringMatching(/rejects 3 stored rows.*a\["p"]: cents: the schema rejects this value$/),
+    },
   ]);
   expect(await t.propose(next, (db) => db.a.all().length)).toBe(4);
   expect(await violationOf(t.propose(next, (db) => db.a.get('p').lines.push({ sku: 'a' })))).toMatchObject({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { defineObjects, defineStateMachine, defineTables, structuredCodec, table } from '../../../src/index.js';
-import { startRows } from './support.js';
+import { NOT_STORED, startRows } from './support.js';
 
 const SECRET = 'correct-horse';
 const custom = {
@@ -58,30 +58,34 @@ describe.each([
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
   });
 
-  test("leaves a validator's copies of the arguments out of a rejection, and keeps its other properties", async () => {
+  test("a rejection has a validator's copies of the arguments, but the log does not", async () => {
     const t = await startRows(define({}));
     const form = { email: 'ada(at)example.com', password: SECRET };
     const proposal = t.node(t.followers()[0]).propose(['register', 'ada', JSON.stringify(form)]);
     const { cause } = await t.run(proposal).catch((error) => error);
-    const issues = [{ message: 'invalid', path: [{ key: 'email' }] }, { received: 'number' }];
+    const issue = { message: 'invalid', input: SECRET, received: `"${SECRET}"`, path: [{ input: form, key: 'email' }] };
+    const issues = [issue, { received: 'number' }];
     expect({ ...cause }).toEqual({ details: { issues }, branch: 'main', value: { email: form.email } });
-    expect({ ...cause.cause }).toEqual({ name: 'ValidationError', params: { min: 8 } });
+    const params = { originalValue: form, resolved: [SECRET], min: 8 };
+    expect({ ...cause.cause }).toEqual({ name: 'ValidationError', value: form, params });
     expect(JSON.stringify(t.entries())).not.toContain(SECRET);
   });
 
-  test('also cleans bare issues and the message of a thrown object, but not what only has the same names', async () => {
+  test('a thrown object reaches its caller unchanged, and the log has only its code', async () => {
     const t = await startRows(define({}));
     const raise = (thrown: object) =>
       t.run(t.node(t.followers()[0]).propose(['raise', 'ada', thrown])).catch((error) => error);
-    const issue = { message: 'too short', path: ['password'] };
-    const { cause, message } = await raise({ code: 'BAD', details: [{ ...issue, context: { value: SECRET } }] });
-    expect(cause).toEqual({ code: 'BAD', details: [{ ...issue, context: {} }] });
-    expect(message).toContain('too short');
-    await raise({ details: [{ ...issue, input: SECRET + 'x'.repeat(70_000) }] });
-    await raise({ issues: [{ message: 'too short', path: 'password', context: { value: SECRET } }] });
-    expect(JSON.stringify(t.entries())).not.toContain(SECRET);
-    const blocked = { branch: 'main', issues: [{ id: 7, resolved: false, value: 3 }] };
-    expect((await raise(blocked)).cause).toEqual(blocked);
+    const thrown = { code: 'BAD', details: [{ message: 'too short', path: ['password'], context: { value: SECRET } }] };
+    const { cause, message } = await raise(thrown);
+    expect([cause, message]).toEqual([thrown, expect.stringContaining('too short')]);
+    const long = { code: SECRET.repeat(20) };
+    expect((await raise(long)).cause).toEqual(long);
+    await raise({ details: [{ input: SECRET + 'x'.repeat(70_000) }] });
+    expect(t.entries().map((entry) => entry[3])).toEqual([
+      { error: NOT_STORED, code: 'BAD' },
+      { error: NOT_STORED },
+      { error: NOT_STORED },
+    ]);
   });
 
   test('refuses logArguments unless it lists commands', () => {

@@ -216,7 +216,7 @@ describe('a custom codec', () => {
 
   test.each([
     ['long', 'x'.repeat(300), 'x'.repeat(200)],
-    ['not ASCII', 'é', 'cannot be logged'],
+    ['not ASCII', 'é', 'only the code of its error'],
   ])('that cannot encode a rejection that is %s does not stop the leader', async (_, text, expected) => {
     function encode(value: unknown) {
       if (JSON.stringify(value).length > 500 || JSON.stringify(value).includes('é'))

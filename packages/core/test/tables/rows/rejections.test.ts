@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CommandRejectedError, EntryType } from '../../../src/index.js';
 import { watch } from '../../node/support/outcome.js';
 import type { Db, Row } from '../support.js';
-import { add, count, rows, startRows } from './support.js';
+import { add, count, NOT_STORED, rows, startRows } from './support.js';
 
 const caught = (call: Promise<unknown>): Promise<Row> => call.catch((error: unknown) => error);
 
@@ -11,13 +11,13 @@ test('a rejection that depends on a lost write never reaches its caller', async 
   const t = await startRows();
   const leader = t.leader();
   const sell = (db: Db) => {
-    if (add(db) > 1) throw new Error('sold out');
+    if (add(db) > 1) throw Object.assign(new Error('sold out'), { code: 'SOLD_OUT' });
   };
   t.network.isolate(leader);
   const calls = [watch(t.call(leader, sell)), watch(t.call(leader, sell))];
   await t.clock.advance(3000);
   expect(calls.map(({ end }) => end)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
-  expect(t.entries(leader).at(-1).slice(3)).toEqual([{ error: 'sold out' }]);
+  expect(t.entries(leader).at(-1).slice(3)).toEqual([{ error: NOT_STORED, code: 'SOLD_OUT' }]);
 });
 
 test('a rejected command changes nothing, also for the commands right behind it', async () => {
@@ -160,7 +160,7 @@ test('a leader that lacks a forwarded command rejects it, and nobody stops', asy
   expect(t.entries().map((entry) => [entry.length, typeof entry[3].error])).toEqual(
     Array.from({ length: 4 }, () => [4, 'string']),
   );
-  expect(t.entries()[0][3].error).toBe("the leader's release does not define the command gone");
+  expect(t.entries()[0][3].code).toBe('RAFT_COMMAND_VERSION');
   expect(await t.readAll(count)).toEqual([0, 0, 0]);
   await expect(t.node(from).propose(['$rows'])).rejects.toThrow('unknown function $rows');
 });

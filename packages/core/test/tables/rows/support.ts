@@ -12,6 +12,9 @@ import type { Db, Row } from '../support.js';
 export type Release = () => object;
 type Call = [name: string, ...args: unknown[]];
 
+/** The message that a row entry has in place of the thrown one. */
+export const NOT_STORED = 'the command was rejected; this member has only the code of its error';
+
 export const rows = (own: object = {}): Release => scripted({ tables: { a: table(), b: table() }, ...own });
 
 export const add = (db: Db): number => ++(db.a.get('n') ?? db.a.set('n', { n: 0 })).n;
