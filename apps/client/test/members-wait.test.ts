@@ -1,4 +1,4 @@
-import { AbortedError, RaftError } from '@raft/core';
+import { AbortedError, ChannelError, RaftError } from '@raft/core';
 import type { CallOptions } from '@raft/core';
 import type { KvStatus } from '@raft/kv';
 import { expect, test } from 'vitest';
@@ -51,13 +51,15 @@ test.each([
   expect(outcome).toEqual({ exitCode: 0, output: `all members are ready; ${text}\n` });
 });
 
-test('fails without waiting if a member is too old for a rolling upgrade', async () => {
+const tooOld = new ChannelError('RAFT_CHANNEL_REFUSED', 'refused', { failure: 'tooOld' });
+
+test.each(['inside:1', 'inside:2'])('fails without waiting if %s is too old for a rolling upgrade', async (old) => {
   const outcome = await wait(['inside:1'], async (address) =>
-    statusOf(idOf(address), three, idOf(address) === '2' ? { awaitsReadmission: undefined } : {}),
+    address === old ? Promise.reject(tooOld) : statusOf(idOf(address), three),
   );
   expect(outcome).toEqual({
     exitCode: 1,
-    output: 'not ready:\n  node 2 is too old for a rolling upgrade; stop all members, and upgrade them together\n',
+    output: `not ready:\n  ${old} is too old for a rolling upgrade; stop all members, and upgrade them together\n`,
   });
 });
 

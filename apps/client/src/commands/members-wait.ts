@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AbortedError, RaftError } from '@raft/core';
+import { AbortedError, ChannelError, RaftError } from '@raft/core';
 import { unreadyMembers } from '@raft/core/internal';
 import type { ReadinessBaseline, UnreadyMember } from '@raft/core/internal';
 import type { KvClient, KvStatus } from '@raft/kv';
@@ -31,7 +31,8 @@ export async function waitForMembers(
     const leader = leaderOf(statuses);
     if (unready.length === 0 && leader !== undefined) return ready(leader, options);
     // Waiting does not upgrade a member.
-    if (unready.some(({ reason }) => reason === 'too_old')) return notReady(unready, 'not ready', options);
+    const tooOld = poller.tooOld(leader);
+    if (tooOld.length > 0) return notReady(tooOld, 'not ready', options);
     const leftMs = deadline - performance.now();
     if (leftMs <= 0)
       return notReady(
@@ -95,6 +96,17 @@ class Poller {
     const latest = await this.#ask(leader.address);
     // Only the status that was read last may count as the leader's.
     return latest?.id === leader.id ? [...statuses, latest] : statuses.filter(({ id }) => id !== leader.id);
+  }
+
+  /** Lists the members whose release the handshake has refused. Without a leader, any server may be a member. */
+  tooOld(leader: KvStatus | undefined): UnreadyMember[] {
+    return [...this.#errors]
+      .filter(([, error]) => error instanceof ChannelError && error.failure === 'tooOld')
+      .filter(([address]) => leader === undefined || Object.values(leader.membership.addresses).includes(address))
+      .map(([address]) => ({
+        reason: 'too_old',
+        message: `${address} is too old for a rolling upgrade; stop all members, and upgrade them together`,
+      }));
   }
 
   /** Adds the error of the request to the message about an unreachable member. */

@@ -3,7 +3,7 @@ import type { EncodedReply, Hello, HelloReply } from '@raft/proto/internal';
 import type { Limits } from '../limits.js';
 import type { EnvelopeSource } from '../peer/envelope-queue.js';
 import type { LinkEnd, PeerLink, PeerWriter } from '../peer/peer.js';
-import { isReplyTooOld, replyFailure, validateReply } from '../security/handshake.js';
+import { replyFailure, validateReply } from '../security/handshake.js';
 import type { TlsIdentity } from '../security/tls-identity.js';
 import { dialEither } from './dial-either.js';
 import { Liveness } from './liveness.js';
@@ -56,7 +56,6 @@ export abstract class Outbound {
   #deadline: Timer;
   readonly #pingsWhenIdle: boolean;
   #failure: LinkEnd['failure'];
-  #isTooOld = false;
 
   constructor(options: DialOptions, pingsWhenIdle: boolean) {
     const { limits, hello } = options;
@@ -123,7 +122,6 @@ export abstract class Outbound {
   protected refuse(reason: string, reply?: HelloReply): void {
     this.state = 'refused';
     this.#failure = reply && replyFailure(this.options.hello, reply);
-    this.#isTooOld = reply !== undefined && isReplyTooOld(reply);
     this.destroy(reason);
   }
 
@@ -133,12 +131,6 @@ export abstract class Outbound {
     this.state = 'closed';
     this.#deadline.cancel();
     this.liveness?.stop();
-    this.options.closed({
-      ...end,
-      opened,
-      refused,
-      failure: this.#failure ?? end.failure,
-      ...(this.#isTooOld && { isTooOld: true }),
-    });
+    this.options.closed({ ...end, opened, refused, failure: this.#failure ?? end.failure });
   }
 }
