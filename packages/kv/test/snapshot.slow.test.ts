@@ -131,7 +131,7 @@ describe('an invalid snapshot', () => {
   it.each([
     ['no header', [records(['a', '1']), end(1)], 'invalid header'],
     ['another format', [sealed(0, Buffer.from('raft.xx\x02')), end(0)], 'invalid header'],
-    ['a later version', [sealed(0, Buffer.from('raft.kv\x07')), end(0)], 'unsupported format version 7'],
+    ['a later version', [sealed(0, Buffer.from('raft.kv\x08')), end(0)], 'unsupported format version 8'],
     ['keys out of order', [header(), records(['b', '1'], ['a', '2']), end(2)], 'keys are out of order'],
     ['a key twice', [header(), records(['a', '1']), records(['a', '1']), end(2)], 'keys are out of order'],
     ['an empty key', [header(), records(['', '1']), end(1)], 'keys are out of order'],

@@ -17,21 +17,49 @@ describe('increment with ttlMs', () => {
     expect(await run(client.get('k'))).toBeUndefined();
   });
 
-  it('gives a TTL to a permanent key, and loses none of the concurrent increments', async () => {
+  it('gives a permanent key its TTL in one write, which a concurrent plain increment keeps', async () => {
     const { connect, run, advance } = await virtualCluster();
-    const clients = [connect().client, connect().client];
-    await run(clients[0]!.increment('k', -1));
-    const results = await run(Promise.all([...clients, ...clients].map((client) => client.increment('k', 1, ttl))));
-    expect(results.map(({ value }) => value).toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
-    const { revision } = results.find(({ value }) => value === 3)!;
-    const { items } = await run(clients[0]!.listPage('k'));
-    expect(items).toMatchObject([{ value: Buffer.from('3'), revision, ttlMs: 1000 }]);
+    const { client, sent } = connect();
+    await run(client.set('k', '0'));
+    sent.length = 0;
+    const results = await run(Promise.all([client.increment('k', 1, ttl), client.increment('k', 1)]));
+    expect(results).toMatchObject([{ value: 1, remainingMs: expect.closeTo(1000, -2) }, { value: 2 }]);
+    expect(sent).toHaveLength(2);
+    expect((await run(client.listPage('k'))).items).toMatchObject([{ value: Buffer.from('2'), ttlMs: 1000 }]);
     await advance(1200);
-    expect(await run(clients[0]!.get('k'))).toBeUndefined();
+    expect(await run(client.get('k'))).toBeUndefined();
   });
 
-  it('does not overwrite a later write when it sets the TTL', async () => {
-    const { connect, run } = await virtualCluster();
+  it.each([
+    [4, 3],
+    [5, 2],
+  ])('at command version %i, leaves a permanent key at version %i', async (commandVersion, version) => {
+    const { connect, run } = await virtualCluster(undefined, commandVersion);
+    const { client, sent } = connect();
+    await run(client.set('k', '0'));
+    await run(client.increment('k', 1, ttl));
+    expect(sent.some(({ transaction }) => transaction?.success?.[0]?.increment?.ttlMs === 1000)).toBe(true);
+    expect((await run(client.listPage('k'))).items).toMatchObject([{ value: Buffer.from('1'), version, ttlMs: 1000 }]);
+  });
+
+  it.each([4, 5])(
+    'loses none of the concurrent increments of a permanent key at command version %i',
+    async (version) => {
+      const { connect, run, advance } = await virtualCluster(undefined, version);
+      const clients = [connect().client, connect().client];
+      await run(clients[0]!.increment('k', -1));
+      const results = await run(Promise.all([...clients, ...clients].map((client) => client.increment('k', 1, ttl))));
+      expect(results.map(({ value }) => value).toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
+      const { revision } = results.find(({ value }) => value === 3)!;
+      const { items } = await run(clients[0]!.listPage('k'));
+      expect(items).toMatchObject([{ value: Buffer.from('3'), revision, ttlMs: 1000 }]);
+      await advance(1200);
+      expect(await run(clients[0]!.get('k'))).toBeUndefined();
+    },
+  );
+
+  it.each([4, 5])('does not overwrite a later write at command version %i', async (version) => {
+    const { connect, run } = await virtualCluster(undefined, version);
     const { client } = connect();
     await run(client.set('k', '1'));
     const [counter, { revision }] = await run(Promise.all([client.increment('k', 1, ttl), client.set('k', '7')]));
@@ -49,8 +77,8 @@ describe('increment with ttlMs', () => {
     expect(await run(client.get('k'))).toMatchObject({ lease: lease.id });
   });
 
-  it('resolves and warns if the increment was applied but the TTL could not be set', async () => {
-    const { connect, run } = await virtualCluster();
+  it('below command version 5, resolves and warns if the increment was applied but the TTL could not be set', async () => {
+    const { connect, run } = await virtualCluster(undefined, 4);
     const caller = connect();
     await run(caller.client.set('k', '1'));
     caller.onSend = ({ transaction }) => void (transaction?.success?.[0]?.set && caller.setConnected(false));
