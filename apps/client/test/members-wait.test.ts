@@ -51,7 +51,7 @@ test.each([
   expect(outcome).toEqual({ exitCode: 0, output: `all members are ready; ${text}\n` });
 });
 
-const tooOld = new ChannelError('RAFT_CHANNEL_REFUSED', 'refused', { failure: 'tooOld' });
+const tooOld = new ChannelError('RAFT_CHANNEL_REFUSED', 'refused', 'no', { failure: 'tooOld' });
 
 test.each(['inside:1', 'inside:2'])('fails without waiting if %s is too old for a rolling upgrade', async (old) => {
   const outcome = await wait(['inside:1'], async (address) =>

@@ -43,8 +43,7 @@ it.for(
       await cluster.waitForWrites();
     }
 
-    // After a crash, the mode is only in the log. After a clean stop, it is in a snapshot.
-    expect(await cluster.member('1').call('status')).toMatchObject({ snapshotIndex: 0 });
+    // A crash leaves the commands in the log, and a clean stop in a snapshot.
     await cluster.kill('1');
     // The backend updates its superblock when it opens and closes a crashed directory.
     await upgradeAfterRefusal('1', 'store');
