@@ -161,6 +161,51 @@ test('subscriptions that queue for one connection all keep up with the writes', 
   expect(seen).toEqual(Array.from({ length: 60 }, () => 40));
 });
 
+describe('1,000 asynchronous subscriptions', () => {
+  const SUBSCRIPTIONS = 1000;
+
+  /** Each query holds one of the connections for `queryMs`. */
+  async function subscribeAll(queryMs: number, connections: number) {
+    const pool = Array.from({ length: connections }, () => Promise.resolve());
+    let started = 0;
+    const t: Started = await startBank({
+      query() {
+        if (this.accounts.bob === 0) return 0;
+        const at = started++ % connections;
+        return (pool[at] = pool[at]!.then(() => t.sleep(queryMs))).then(() => this.accounts.bob);
+      },
+    });
+    const seen: unknown[] = [];
+    for (let n = 0; n < SUBSCRIPTIONS; n++)
+      t.node.subscribe(n, (bob) => (seen[n] = bob), { onError: (error) => expect.soft(error).toBeUndefined() });
+    await t.clock.advance(100);
+    return { ...t, seen };
+  }
+
+  test.each([30, 0.75 * LIMIT_MS])('see a write within ten durations of a query of %i ms', async (queryMs) => {
+    const { clock, node, run, seen } = await subscribeAll(queryMs, SUBSCRIPTIONS);
+    await run(node.propose(1));
+    await clock.advance(10 * queryMs);
+    expect(new Set(seen)).toEqual(new Set([1]));
+  });
+
+  test.each([
+    { queryMs: 30, connections: SUBSCRIPTIONS },
+    { queryMs: 20, connections: 10 },
+    { queryMs: 4, connections: 1 },
+  ])('keep writes fast with $connections connections', async ({ queryMs, connections }) => {
+    const { clock, node, run, seen } = await subscribeAll(queryMs, connections);
+    for (let n = 0; n < 12; n++) {
+      const startedAt = clock.now();
+      const tookMs = await run(node.propose(1).then(() => clock.now() - startedAt));
+      expect(tookMs).toBeLessThan(200);
+      await clock.advance(500);
+    }
+    await clock.advance(10_000);
+    expect(new Set(seen)).toEqual(new Set([12]));
+  });
+});
+
 test('subscriptions whose queries hang do not keep another from its last result', async () => {
   const { clock, node, run } = await startBank({
     query(query) {
