@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { Backlog } from '@raft/core/internal';
+import { describe, expect, test, vi } from 'vitest';
 import { compare } from './overload/compare.js';
 import { recoveryOf } from './overload/recovery.js';
 import { runWorkload } from './overload/simulation.js';
@@ -140,6 +141,34 @@ test('users who leave do not cause refusals for the users who wait behind a pool
   const [users] = await runWorkload({ replicate: 'rows', durationMs: 30_000, callers });
   expect(users!.filter(({ error }) => error).length).toBeGreaterThan(50);
   expect(users!.filter(({ job, error }) => job % 5 !== 0 && error)).toEqual([]);
+});
+
+describe('an autosave that aborts each call before its result', () => {
+  const autosave = { commandMs: 0.1, arrivals: rate(20), deadline: 'abort', deadlineMs: 180 } as const;
+  const slowDisks = { kind: 'slowDisks', atMs: 0, forMs: 20_000, writeMs: 240 } as const;
+
+  test.each([
+    ['a node', { via: 'node', member: 1 }, 0],
+    ['a session', { via: 'session' }, 0],
+    ['cluster.app', { via: 'app', member: 1 }, 0],
+    ['a distant client with a long pause', { via: 'client', roundTripMs: 600, deadlineMs: 700 }, 0],
+    ['a client, despite a stall of 2 s', { via: 'client' }, 2000],
+  ] as const)('is never refused through %s', async (_, caller, stallMs) => {
+    const disturbances = [slowDisks, { kind: 'diskStall', atMs: 7000, forMs: stallMs }] as const;
+    const callers = [{ ...autosave, ...caller }];
+    // An abort during a delayed refusal hides that refusal from the caller.
+    using check = vi.spyOn(Backlog.prototype, 'check');
+    const [attempts] = await runWorkload({ replicate: 'rows', durationMs: 12_000, callers, disturbances });
+    expect(attempts!.filter(({ error }) => error).length).toBeGreaterThan(200);
+    expect(new Set(check.mock.results.map(({ value }) => value))).toEqual(new Set([undefined]));
+  });
+
+  test('is admitted again soon after a long outage', async () => {
+    const disturbances = [slowDisks, { kind: 'diskStall', atMs: 1000, forMs: 8000 }] as const;
+    const callers = [{ ...autosave, via: 'client' }] as const;
+    const [attempts] = await runWorkload({ replicate: 'rows', durationMs: 18_000, callers, disturbances });
+    expect(attempts!.filter(({ startedAt, ranAt }) => startedAt > 13_000 && ranAt === undefined)).toEqual([]);
+  });
 });
 
 const aborting = { deadline: 'abort', attempts: 3, retryAfterMs: 300, hasJitter: true } as const;

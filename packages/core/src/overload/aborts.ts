@@ -1,56 +1,65 @@
-/** Users often cancel this soon, so such an abort says nothing about the cluster. */
-const MIN_ABORT_MS = 100;
-/** A caller is stuck if it has kept giving up for this long. Most stalls are shorter. */
+import type { Clock } from '../clock.js';
+
+/** A caller is stuck if its calls have been queued and aborted for this long. Most stalls are shorter. */
 const STUCK_MS = 5000;
+/** The time from the first abort to the first probe, and between probes. */
+const PROBE_EVERY_MS = 1000;
+/** A probe has been queued if it takes this much longer than the fastest result. Distance alone adds far less. */
+const QUEUED_MS = 1000;
+
+/** Sends an entry that changes nothing through the queue of commands. Settles once it has been applied, or has failed. */
+export type Probe = (limits: { readonly timeoutMs: number }) => Promise<unknown>;
 
 /**
- * Infers the deadline of a caller's signals from their aborts. A plain abort can be a deadline, but also one user who has left
- * while the others keep waiting.
+ * A series of aborts, between which no call with a signal has got a result. The calls may be stuck in a queue, but an autosave
+ * that aborts its previous call looks the same. So plain aborts only start probes, which measure the queue.
  */
 export class Aborts {
-  /** How long the last call with a signal waited for its result, and until when that says something about other calls. */
-  #servedMs = 0;
-  #servedUntil: number = Number.NEGATIVE_INFINITY;
-  /** The start of the current series of aborted calls, and their longest wait. */
-  #abortingSince: number = Number.POSITIVE_INFINITY;
-  #abortMs = 0;
-  #isStuck = false;
+  /** The aborts since the caller was last idle. */
+  count = 0;
+  longestMs = 0;
+  /** The series ends at this time, unless there is another abort. */
+  endsAt = 0;
+  readonly #clock: Clock;
+  readonly #probe: Probe;
+  readonly #queuedMs: number;
+  /** The start of the series, or of the last probe that found no queue. */
+  #since: number;
+  #probedAt: number;
+  #isProbing = false;
+  /** Whether the last two probes were queued, latest first. */
+  #wereQueued: boolean[] = [];
 
-  /** The longest wait in the current series of aborted calls, or 0 without one. */
-  get abortMs(): number {
-    return this.#abortMs;
+  constructor(clock: Clock, probe: Probe, since: number, fastestMs: number) {
+    this.#clock = clock;
+    this.#probe = probe;
+    this.#queuedMs = Math.min(fastestMs, QUEUED_MS) + QUEUED_MS;
+    this.#since = since;
+    this.#probedAt = clock.now();
   }
 
-  /** Whether that series has lasted too long for a stall. */
-  get isStuck(): boolean {
-    return this.#isStuck;
+  /** Records an abort, and returns what is known about the series. A timeout is a deadline, so it needs no probe. */
+  add(waitedMs: number, isTimeout: boolean): 'stuck' | 'notQueued' | 'unknown' {
+    const now = this.#clock.now();
+    this.count++;
+    this.longestMs = Math.max(this.longestMs, waitedMs);
+    this.endsAt = now + waitedMs + 2 * STUCK_MS;
+    if (!isTimeout && !this.#isProbing && now >= this.#probedAt + PROBE_EVERY_MS) void this.#measure(now);
+    const [last, previous] = this.#wereQueued;
+    const isQueued = isTimeout || last === true || (this.#isProbing && now > this.#probedAt + this.#queuedMs);
+    if (isQueued) return now > this.#since + STUCK_MS ? 'stuck' : 'unknown';
+    // The rest of a draining queue lets one probe pass in time, while calls still wait too long.
+    return previous === false ? 'notQueued' : 'unknown';
   }
 
-  /** Records the result of a call that has waited for `waitedMs`. `isPrompt` says that it has hardly been queued. */
-  served(now: number, waitedMs: number, hasSignal: boolean, isPrompt: boolean): void {
-    // Even in an overload, calls without a signal get slow results, and a few with one are just in time.
-    if (isPrompt || (hasSignal && waitedMs > this.#abortMs)) {
-      this.#abortingSince = Number.POSITIVE_INFINITY;
-      this.#abortMs = 0;
-      this.#isStuck = false;
-    }
-    if (!hasSignal) return;
-    this.#servedMs = waitedMs;
-    this.#servedUntil = now + 2 * waitedMs;
-  }
-
-  /**
-   * Records an abort, and returns whether it counts as a missed deadline. One from `AbortSignal.timeout` always does. `isLong` says
-   * whether the wait alone suggests that, because it has exceeded 500 ms or a tenth of the timeout.
-   */
-  aborted(now: number, waitedMs: number, { reason }: AbortSignal, isLong: boolean): boolean {
-    const isTimeout = Object(reason).name === 'TimeoutError';
-    // Others wait longer and get their results. Taking this wait as their deadline would refuse them in a healthy cluster.
-    if (!isTimeout && waitedMs < this.#servedMs && now < this.#servedUntil) return false;
-    if (waitedMs <= MIN_ABORT_MS) return isTimeout || isLong;
-    this.#abortingSince = Math.min(this.#abortingSince, now - waitedMs);
-    this.#abortMs = Math.max(this.#abortMs, waitedMs);
-    this.#isStuck = now - this.#abortingSince > STUCK_MS;
-    return isTimeout || isLong || this.#isStuck;
+  async #measure(now: number): Promise<void> {
+    this.#isProbing = true;
+    this.#probedAt = now;
+    // Only the duration matters. The application's own calls report what fails.
+    await Promise.allSettled([this.#probe({ timeoutMs: STUCK_MS })]);
+    this.#isProbing = false;
+    const wasQueued = this.#clock.now() > now + this.#queuedMs;
+    this.#wereQueued = [wasQueued, ...this.#wereQueued.slice(0, 1)];
+    if (!wasQueued) this.#since = now;
   }
 }

@@ -1,11 +1,14 @@
 import type { Clock } from '../clock.js';
 import type { Logger } from '../logger.js';
+import type { Probe } from './aborts.js';
 
 /** An overload that pauses for less than this is logged only once. */
 const QUIET_MS = 10_000;
 
 /** Logs an overload of a node or a client once, whichever rule has noticed it. */
 export class OverloadReport {
+  /** The node or client sets this. A node's sessions and proposals share it. */
+  probe: Probe = async () => {};
   readonly #clock: Clock;
   readonly #logger: Logger;
   #reportedAt: number = Number.NEGATIVE_INFINITY;
