@@ -9,6 +9,7 @@ import { transportSuite } from '@raft/testkit';
 import type { NodeOptions } from '@raft/testkit';
 import { testSuite } from '@raft/testkit/vitest';
 import { expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
 import { silencer } from '../../tests/support/silenceable.js';
 import { webSocketTransport } from './transport.ts';
 
@@ -52,6 +53,21 @@ test('does not throw for a malformed peer address', async () => {
   await world.dispose();
 });
 
+test('needs a token on a network address or a shared server', () => {
+  const options = { nodeId: '1', clusterId: 'test', listen: '127.0.0.1:1' };
+  expect(() => webSocketTransport({ ...options, listen: 'host:1' })).toThrow('clusterToken');
+  expect(() => webSocketTransport({ ...options, server: createHttpServer() })).toThrow('clusterToken');
+});
+
+test('refuses a web page', async () => {
+  const world = open();
+  onTestFinished(() => world.dispose());
+  const { address } = await world.start({ nodeId: '1' });
+  await expect(once(new WebSocket(`ws://${address}/raft`, { origin: 'http://localhost' }), 'open')).rejects.toThrow(
+    '401',
+  );
+});
+
 test('shares the port of an HTTP server', async () => {
   const servers = [1, 2].map(() => createHttpServer((_, response) => response.end('hello')).listen(0, '127.0.0.1'));
   onTestFinished(() => servers.forEach((server) => server.close()));
@@ -67,7 +83,8 @@ test('shares the port of an HTTP server', async () => {
       startNode({
         id: `${index}`,
         bootstrap: Object.fromEntries(addresses.entries()),
-        transport: (options) => webSocketTransport({ ...options, server }),
+        transport: (options) =>
+          webSocketTransport({ ...options, server, clusterToken: { tokens: ['the secret of this cluster'] } }),
         storage: memoryStorage(),
         stateMachine: counter,
       }),

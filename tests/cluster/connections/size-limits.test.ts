@@ -50,7 +50,7 @@ function pipes(clock: Clock, limitOf: (id: NodeId) => number): PipeNetwork {
         if (server === undefined) close();
         else client.opened();
       });
-      return pipeTo(() => server, limitOf(address.split(':')[0]!));
+      return pipeTo(() => server, limitOf(address.split(':')[1]!));
     },
   };
 }
@@ -75,7 +75,7 @@ async function start({ limits, count = 3, options, transports, hidesLimits = fal
   const random = seededRandom(seed);
   const network = pipes(clock, (id) => limits(id).maxMessageBytes ?? Infinity);
   const ids = Array.from({ length: count }, (_, at) => String(at + 1));
-  const bootstrap = Object.fromEntries(ids.map((id) => [id, `${id}:1`]));
+  const bootstrap = Object.fromEntries(ids.map((id) => [id, `localhost:${id}`]));
   const storages = new Map(ids.map((id) => [id, memoryStorage()]));
   const lines: { event: unknown; message: string }[] = [];
   const logger = (_: string, message: string, fields?: Readonly<Record<string, unknown>>): void =>
@@ -86,7 +86,7 @@ async function start({ limits, count = 3, options, transports, hidesLimits = fal
     const shared = { clock, random, logger };
     const transport =
       custom?.(id) ??
-      pipeTransport({ nodeId: id, clusterId: 'raft', listen: `${id}:1`, ...shared, ...limits(id) }, network);
+      pipeTransport({ nodeId: id, clusterId: 'raft', listen: `localhost:${id}`, ...shared, ...limits(id) }, network);
     if (hidesLimits) Object.assign(transport, { sendLimits: undefined });
     const stateMachine = byteCounter();
     const parts = { transport, stateMachine, storage: storages.get(id) ?? memoryStorage() };
@@ -317,7 +317,7 @@ describe('a single large command', () => {
     const cluster = await start({ limits: everywhere, count: 1 });
     expect(await cluster.propose('1', [4 * LIMIT])).toEqual(['done']);
     await cluster.run('2');
-    await cluster.settled(cluster.node('1').changeMembership({ add: ['2'], addresses: { 2: '2:1' } }));
+    await cluster.settled(cluster.node('1').changeMembership({ add: ['2'], addresses: { 2: 'localhost:2' } }));
     await cluster.converged(4 * LIMIT);
   });
 

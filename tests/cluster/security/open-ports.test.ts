@@ -5,7 +5,10 @@ import type { CallHandler } from '@raft/core';
 import { serveEtcd } from '@raft/etcd';
 import { KvClient, kvService, KvStateMachine, kvUnaryService } from '@raft/kv';
 import type { KvNode, KvTokens } from '@raft/kv';
+import { pipeTransport } from '@raft/net';
+import type { PipeEvents, PipeNetwork, PipeTransportOptions } from '@raft/net';
 import { isLocalOnly } from '@raft/net/internal';
+import { decodeHelloReply, encodeHello } from '@raft/proto/internal';
 import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import type { GrpcTransportOptions } from '@raft/transport-grpc';
@@ -51,6 +54,51 @@ test('only a literal loopback address is local', () => {
   const local = ['127.0.0.1:1', '127.255.0.9:0', 'localhost:1', 'LOCALHOST:1', '[::1]:1'];
   const others = ['0.0.0.0:1', '[::]:1', 'host:1', 'localhost.example:1', '127.0.0.1.example:1', '127.0.0.256:1'];
   expect([...local, ...others].filter(isLocalOnly)).toEqual(local);
+});
+
+describe('pipes', () => {
+  function open(options: Partial<PipeTransportOptions>) {
+    let accept: Parameters<PipeNetwork['listen']>[1];
+    const network: PipeNetwork = {
+      connect: () => expect.unreachable(),
+      async listen(_address, given) {
+        accept = given;
+        return { close() {} };
+      },
+    };
+    const transport = pipeTransport(
+      { nodeId: '1', clusterId: 'raft', listen: 'host:1', logger() {}, ...options },
+      network,
+    );
+    onTestFinished(() => transport.close());
+    function greet(kind: 'peer' | 'client') {
+      const replies: Uint8Array[] = [];
+      let events: PipeEvents;
+      accept((given) => {
+        events = given;
+        return { send: (reply) => void replies.push(reply), close: () => given.closed('closed') };
+      });
+      events!.received(encodeHello({ kind, clusterId: 'raft', nodeId: '2', targetId: '1', address: '' }));
+      return decodeHelloReply(replies[0]!);
+    }
+    return { transport, greet };
+  }
+
+  test('need a cluster token on a network address', () => {
+    expect(() => open({})).toThrow(/could connect as a peer.*set the transport's clusterToken, or listen/);
+  });
+
+  test.each<[string, Partial<PipeTransportOptions>, boolean]>([
+    ['a loopback address', { listen: 'localhost:1' }, true],
+    ['insecure', { insecure: true }, true],
+    ['an optional token', { clusterToken: { ...clusterToken, optional: true } }, true],
+    ['a token', { clusterToken }, false],
+  ])('admit no client, and a peer without the token only as configured, with %s', async (_, options, admitsPeer) => {
+    const { transport, greet } = open(options);
+    transport.serve?.(custom());
+    await transport.start();
+    expect([greet('client').accepted, greet('peer').accepted]).toEqual([false, admitsPeer]);
+  });
 });
 
 describe.each([

@@ -54,11 +54,11 @@ export class Exposure {
   }
 
   /** Throws {@link InvalidArgumentError} if anyone could connect as a peer. */
-  checkPeers(token: ClusterToken | undefined): void {
+  checkPeers(token: ClusterToken | undefined, credentials = 'clusterToken or tls'): void {
     if (!this.#needsTokens || (token && token.optional !== true)) return;
     const risk = 'connect as a peer and change all data';
     if (token) this.#warn(risk, 'clusterToken.optional');
-    else this.#refuse(risk, "set the transport's clusterToken or tls");
+    else this.#refuse(risk, `set the transport's ${credentials}`);
   }
 
   /** Throws {@link InvalidArgumentError} if a call handler or a unary service would serve anyone. */

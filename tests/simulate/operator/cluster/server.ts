@@ -120,7 +120,7 @@ export class Server {
       random: this.#rng.fork().random,
       storage: this.#storage(process),
       stateMachine: this.hasFailingStateMachine ? failingJournal(() => process.sleep(FAILURE_DELAY_MS)) : journal(),
-      transport: (options) => pipeTransport(options, network),
+      transport: (options) => pipeTransport({ ...options, insecure: true }, network),
       logger: (level, message) => {
         if (level !== 'debug' && process.isAlive) world.note(`${id} ${level}: ${message}`);
       },
