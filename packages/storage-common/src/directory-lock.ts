@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import * as fs from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 import { isError } from '@raft/core/internal';
@@ -15,8 +16,10 @@ import { isDenied, isUnsupported } from './system-errors.js';
 // The first is a socket in the abstract namespace, named after the directory's device and inode. It needs no external
 // command, but only excludes processes in the same network namespace. The second is flock(2), acquired by running
 // flock(1) with an inherited descriptor. That lock belongs to the open file, so it lasts while this process keeps the
-// file open. Without flock(1), a socket file in the directory takes its place. It is only a fallback, because a crash
-// leaves the file behind, and some tools refuse to copy or watch a directory that contains a socket.
+// file open. Without flock(1), `node:ffi` makes the call. That is the second choice, because it prints a warning.
+//
+// Bun and Deno lack `node:ffi`, so every process without flock(1) also listens on a socket file in the directory. The
+// others do not, because a crash leaves the file behind, and some tools refuse to copy a directory with a socket.
 
 const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   // O_EXLOCK | O_NONBLOCK
@@ -32,9 +35,9 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
  * cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if this or another process has
  * already locked the directory.
  *
- * On Linux, that is the case without Unix sockets, or without both the `flock` command and socket files. Without Unix
- * sockets and `flock`, it fails. A socket file locks the directory only within one machine, and stays after a crash
- * until the next start.
+ * On Linux, it calls flock(2) through the `flock` command or `node:ffi`. It warns without Unix sockets, or without both
+ * flock(2) and socket files. Without Unix sockets and flock(2), it fails. A socket file locks the directory only within
+ * one machine, and stays after a crash until the next start.
  */
 export async function lockDirectory(directory: string, warn: (message: string) => void): Promise<Release> {
   return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory, warn);
@@ -82,12 +85,13 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
     let releaseFile: Release | undefined;
     try {
       const missing = await flock(directory, handle.fd).catch(explainMissingFlock);
+      const hasFlock = !missing || flockWithFfi(directory, handle.fd);
       if (isError(socket)) {
         const problem = `Unix sockets are unavailable (${socket.message})`;
-        if (missing) throw new Error(`${problem}, and ${missing.problem}; ${missing.fix}`, { cause: socket });
+        if (!hasFlock) throw new Error(`${problem}, and ${missing.problem}; ${missing.fix}`, { cause: socket });
         warn(`${problem}, so a process without the flock command could also open ${directory}`);
       }
-      if (missing) releaseFile = await replaceFlock(directory, missing, warn);
+      if (missing) releaseFile = await replaceFlock(directory, missing, hasFlock ? undefined : warn);
       else await checkSocketFiles(directory);
     } catch (error) {
       await handle.close();
@@ -108,12 +112,12 @@ async function lockOnLinux(directory: string, warn: (message: string) => void): 
 function replaceFlock(
   directory: string,
   missing: MissingFlock,
-  warn: (message: string) => void,
+  warn: ((message: string) => void) | undefined,
 ): Promise<Release | undefined> {
   return lockWithSocketFile(directory).catch((error: Error) => {
     if (error instanceof StorageError) throw error;
     const problem = `${missing.problem}, and a socket file does not work (${error.message})`;
-    warn(`${problem}, so a process in another container could also open ${directory}; ${missing.fix}`);
+    warn?.(`${problem}, so a process in another container could also open ${directory}; ${missing.fix}`);
     return undefined;
   });
 }
@@ -128,6 +132,30 @@ function explainMissingFlock(error: NodeJS.ErrnoException): MissingFlock {
   if (error.code === 'ENOENT') return { problem: 'the flock command is not installed', fix: 'install util-linux' };
   if (isDenied(error)) return { problem: 'running the flock command is not permitted', fix: 'allow child processes' };
   throw error;
+}
+
+/** Locks `fd` with flock(2). Returns false if the runtime cannot call it, or the file system does not support it. */
+function flockWithFfi(directory: string, fd: number): boolean {
+  let errno: number;
+  try {
+    // Unlike an import, this does not break bundlers and runtimes that lack the module.
+    const ffi = process.getBuiltinModule('node:ffi');
+    const libc = ffi.dlopen(null, {
+      flock: { arguments: ['int32', 'int32'], return: 'int32' },
+      __errno_location: { return: 'pointer' },
+    });
+    const errnoAddress = libc.functions.__errno_location();
+    // LOCK_EX | LOCK_NB
+    if (libc.functions.flock(fd, 2 | 4) === 0) return true;
+    errno = ffi.getInt32(errnoAddress);
+  } catch {
+    // The module is missing, disabled or not permitted, or the executable is linked statically.
+    return false;
+  }
+  // The runtime may have overwritten errno since the call, so any other value counts as a conflict.
+  const { ENOLCK, ENOSYS, EOPNOTSUPP } = constants.errno;
+  if ([ENOLCK, ENOSYS, EOPNOTSUPP].includes(errno)) return false;
+  throw inUse(directory);
 }
 
 /** Locks `fd` with flock(1). */

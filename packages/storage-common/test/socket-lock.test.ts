@@ -1,3 +1,5 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { linkSync, mkdirSync, readdirSync, unlinkSync } from 'node:fs';
 import { Server } from 'node:net';
 import { join } from 'node:path';
@@ -78,8 +80,30 @@ test('starts over if another process has deleted its socket as stale', async () 
   await release();
 });
 
+test('without the flock command, excludes and is excluded by a container that has it', async (context) => {
+  const env = { ...process.env };
+  if (spawnSync('flock', ['--version']).status !== 0) context.skip('requires the flock command');
+  if (!process.getBuiltinModule('node:ffi')) context.skip('requires node:ffi');
+  withoutFlock();
+  const file = join(directory, 'LOCK');
+  const other = spawn('flock', [file, 'sh', '-c', 'echo locked; cat'], { env });
+  onTestFinished(() => void other.stdin.end());
+  await once(other.stdout, 'data');
+  await expect(lockDirectory(directory, () => {})).rejects.toMatchObject(inUse);
+  other.stdin.end();
+  await once(other, 'close');
+
+  const isFree = () => spawnSync('flock', ['-n', file, 'true'], { env }).status === 0;
+  const release = await lockDirectory(directory, () => {});
+  const wasFree = isFree();
+  await release();
+  expect([wasFree, isFree()]).toEqual([false, true]);
+});
+
 test('warns if neither flock nor a socket file works', async () => {
   withoutFlock();
+  const getBuiltinModule = vi.spyOn(process, 'getBuiltinModule').mockReturnValue(undefined);
+  onTestFinished(() => getBuiltinModule.mockRestore());
   const listen = vi.spyOn(Server.prototype, 'listen');
   onTestFinished(() => listen.mockRestore());
   // The first call binds the abstract socket.
