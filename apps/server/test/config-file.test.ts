@@ -1,14 +1,14 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { text } from '@raft/cli/internal';
 import { configurableFlags, describeConfig } from '../src/flags/config-file.js';
 import { readFlags } from '../src/flags/flags.js';
 import type { Environment, CommandLine } from '@raft/cli/internal';
 import { program, readOptions } from '../src/node/options.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'raft-config-'));
+const directory = realpathSync(mkdtempSync(join(tmpdir(), 'raft-config-')));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 async function read(
@@ -143,7 +143,7 @@ describe('the --config file', () => {
 
   it.each(['null // none', '1/* first */'])('keeps a comment that is part of the value %s, and warns', async (data) => {
     const line = await read(`{\n"data": ${data}\n}`);
-    expect(line.raw(text('data', ''))).toBe(data);
+    expect(line.raw(text('data', ''))).toBe(resolve(directory, data));
     expect(line.warnings()).toEqual([expect.stringMatching(/line 2 has a \/[/*] comment/)]);
   });
 
@@ -202,18 +202,18 @@ describe('the --config file', () => {
   it.each([
     ['data: ~\nhttp: null\npriority:\njoin: NULL\nauth-tokens: ~\nhttp-hosts: []', {}],
     ['{"data": null, "cluster-id": null}', {}],
-    ['data: a\u00A0b # c:\u00A0d\nid: "e:\u00A0#"', { data: 'a\u00A0b', id: 'e:\u00A0#' }],
+    ['data: /a\u00A0b # c:\u00A0d\nid: "e:\u00A0#"', { data: '/a\u00A0b', id: 'e:\u00A0#' }],
     ['---\n# only comments\n...', {}],
     ['data: "~"\nid: "null"\ncluster-id: !!str true', { data: '~', id: 'null', 'cluster-id': 'true' }],
-    ['id: 0x10\ncluster-id: 1e3\ndata: 12e4567', { id: '0x10', 'cluster-id': '1e3', data: '12e4567' }],
+    ['id: 0x10\ncluster-id: 1e3\ndata: 12e4567', { id: '0x10', 'cluster-id': '1e3', data: join(directory, '12e4567') }],
     ['{"id": 12345678901234567890}', { id: '12345678901234567890' }],
     ['priority: 0x10\nmax-frame-bytes: 6.7108864e+07', { priority: '16', 'max-frame-bytes': '67108864' }],
     ['listen: &a h:1\nadvertise: *a', { listen: 'h:1', advertise: 'h:1' }],
-    ['id: 1\n<<: [{id: 2, data: a}, {data: b}]', { id: '1', data: 'a' }],
+    ['id: 1\n<<: [{id: 2, data: a}, {data: b}]', { id: '1', data: join(directory, 'a') }],
     ['peers: {<<: {1: "a:1", 2: "b:1"}, 2: "c:1"}', { peers: '2=c:1,1=a:1' }],
     ['peers: {007: "a:1", 7: "b:1"}', { peers: '007=a:1,7=b:1' }],
     ['peers:\n- 1: a:1\n- id: 1.10\n  address: b:1\n- 3=c:1', { peers: '1=a:1,1.10=b:1,3=c:1' }],
-    ['peers: |-\n  1=a:1,\n  2=b:1\ndata: >-\n  a\n  b', { peers: '1=a:1,\n2=b:1', data: 'a b' }],
+    ['peers: |-\n  1=a:1,\n  2=b:1\ndata: >-\n  a\n  b', { peers: '1=a:1,\n2=b:1', data: join(directory, 'a b') }],
   ])('keeps the meaning of %j', async (text, expected) => {
     const line = await read(text);
     const given = configurableFlags(program).filter((flag) => line.raw(flag) !== undefined);
@@ -244,7 +244,7 @@ describe('the --config file', () => {
     ['peers that --join overrides', cluster, ['--join', '--listen', 'h:1'], {}],
     ["raft-client's peers", 'id: 1\njoin: true\nlisten: h:1', [], { RAFT_PEERS: 'h:2' }],
     ['YAML keywords', cluster, ['--cluster-id', 'null', '--storage', 'level', '--data', '~'], {}],
-    ['YAML syntax', cluster, ['--storage', 'level', '--data', '*a: #"b\\\n\u0085\u2028c'], {}],
+    ['YAML syntax', cluster, ['--storage', 'level', '--data', '/*a: #"b\\\n\u0085\u2028c'], {}],
     ['units and quotes', cluster, ['--max-memory', '1GB'], { RAFT_ELECTION_TIMEOUT: '"1-2s"\r', RAFT_QUIESCE: 'on' }],
   ])('is printed so that it reads back the same, with %s', async (_, text, args, env) => {
     const line = await read(text, args, env);
@@ -281,5 +281,53 @@ describe('the --config file', () => {
     expect(printed).toMatch(/^http: "127\.0\.0\.1:0" # RAFT_HTTP$/m);
     expect(printed).toMatch(/^# log-level: info$/m);
     expect(readOptions(await read(printed))).toEqual(readOptions(values));
+  });
+});
+
+describe('a relative path in the --config file', () => {
+  const files = ['restore-from', 'tls-ca', 'tls-cert', 'tls-key', 'tls-crl', 'auth-tokens', 'cluster-token-file'];
+  const valueOf = (line: CommandLine, name: string) => line.get(line.flags.find((flag) => flag.name === name)!);
+
+  /** Makes paths resolve from a new working directory that contains `file`. */
+  function workIn(file: string): string {
+    const cwd = mkdtempSync(join(directory, 'cwd-'));
+    mkdirSync(join(cwd, file, '..'), { recursive: true });
+    writeFileSync(join(cwd, file), '');
+    const spy = vi.spyOn(process, 'cwd').mockReturnValue(cwd);
+    onTestFinished(() => spy.mockRestore());
+    return cwd;
+  }
+
+  it.each(['data', ...files])('is relative to that file for %s, unlike a flag', async (name) => {
+    expect(valueOf(await read(`${name}: some/path`), name)).toBe(join(directory, 'some/path'));
+    expect(valueOf(await read(`${name}: some/path`, [`--${name}`, 'flag']), name)).toBe('flag');
+  });
+
+  it('may begin with the home directory', async () => {
+    expect(valueOf(await read('data: ~/raft'), 'data')).toBe(join(homedir(), 'raft'));
+  });
+
+  it.each([
+    ['data', 'old/store', 'has data'],
+    ['auth-tokens', 'old', 'exists'],
+  ])('is refused for %s if the working directory has %s, unless it is overridden', async (name, file, problem) => {
+    const cwd = workIn(file);
+    await expect(read(`${name}: old`)).rejects.toThrow(
+      `it means ${join(directory, 'old')}, but ${join(cwd, 'old')} ${problem}; write the full path`,
+    );
+    expect(valueOf(await read(`${name}: old`, [`--${name}`, 'flag']), name)).toBe('flag');
+  });
+
+  it('is accepted if the working directory has the same data, or none', async () => {
+    symlinkSync(join(workIn('same/store'), 'same'), join(directory, 'same'));
+    expect(valueOf(await read('data: same'), 'data')).toBe(join(directory, 'same'));
+    workIn('unused/notes.txt');
+    expect(valueOf(await read('data: unused'), 'data')).toBe(join(directory, 'unused'));
+  });
+
+  it('is never printed, because the output may be saved elsewhere', async () => {
+    const cwd = workIn('notes.txt');
+    const printed = describeConfig(program, await read('', ['--data', 'raft-data']));
+    expect(printed).toContain(`data: ${JSON.stringify(join(cwd, 'raft-data'))}`);
   });
 });

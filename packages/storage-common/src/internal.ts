@@ -2,6 +2,7 @@
 export { checkConsistency } from './consistency.js';
 export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
 export { saveDifferingState } from './differing-state.js';
+export { checkDirectoryPath } from './directory-path.js';
 export { entryNote } from './entry-note.js';
 export { checkIdentity, CorruptionError, existingCopyError, unfinishedChangeError } from './errors.js';
 export { isLockSocket, isStorageFile } from './file-names.js';

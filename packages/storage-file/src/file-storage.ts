@@ -16,7 +16,7 @@ import type {
 import { guard, guardLogger, logFailure, realTime, warnOfMisspeltOptions } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
-import { copyMarkerName, saveDifferingState } from '@raft/storage-common/internal';
+import { checkDirectoryPath, copyMarkerName, saveDifferingState } from '@raft/storage-common/internal';
 import { LogWriter } from './append/log-writer.js';
 import { recordDurable, removeCompactedSegments, requiredFiles } from './append/upkeep.js';
 import type { FileSystem, Lane } from './disk/file-system.js';
@@ -76,7 +76,7 @@ export interface FileStorageOptions {
 export function fileStorage(options: FileStorageOptions): Storage {
   warnOfMisspeltOptions(options, { directory: true, segmentBytes: true, logger: true, fileSystem: true });
   const { segmentBytes = 16 * MiB, directory } = options;
-  if (directory === '') throw new InvalidArgumentError('directory must not be empty');
+  checkDirectoryPath(directory);
   if (!Number.isSafeInteger(segmentBytes) || segmentBytes < 128 * 1024 || segmentBytes > 1024 * MiB) {
     throw new InvalidArgumentError(`invalid segmentBytes ${segmentBytes}: must be an integer from 128 KiB to 1 GiB`);
   }

@@ -17,6 +17,7 @@ import type {
 } from '@raft/core';
 import { bindContext, guard, guardLogger, logFailure, warnOfMisspeltOptions } from '@raft/core/internal';
 import {
+  checkDirectoryPath,
   checkIdentity,
   copyMarkerName,
   MarkedAsCopyError,
@@ -122,7 +123,7 @@ class SharedDatabase {
   constructor(options: LevelStorageOptions) {
     warnOfMisspeltOptions(options, { directory: true, reserveBytes: true, logger: true, freeBytes: true });
     const { directory, reserveBytes = defaultReserveBytes, logger, freeBytes } = options;
-    if (directory === '') throw new InvalidArgumentError('directory must not be empty');
+    checkDirectoryPath(directory);
     if (!Number.isSafeInteger(reserveBytes) || reserveBytes < 0) {
       throw new InvalidArgumentError(`invalid reserveBytes ${reserveBytes}: must be a non-negative integer`);
     }

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
 import { describeDefault, flagsOf, plainValue, text, toggle } from '@raft/cli/internal';
 import type { CommandLine, Flag, Program } from '@raft/cli/internal';
 
@@ -16,6 +17,12 @@ export const secretFiles: ReadonlySet<string> = new Set([
   'auth-tokens',
   'cluster-token-file',
 ]);
+
+/** Whether a flag's text is a relative path. A leading `~` is left to the flag, which expands or rejects it. */
+export function isRelativePath(name: string, text: string): boolean {
+  const isPath = name === 'data' || name === 'restore-from' || secretFiles.has(name);
+  return isPath && /^[^~]/.test(plainValue(text)) && !isAbsolute(plainValue(text));
+}
 
 /** Returns the flags that a config file may set. */
 export function configurableFlags(program: Program): Flag[] {
@@ -35,7 +42,9 @@ export function describeConfig(program: Program, line: CommandLine, ignored: rea
     const isHidden = secretFiles.has(flag.name) && !existsSync(plainValue(given));
     // The source may contain a path, and a line break in it would end the comment.
     const source = line.source(flag).replaceAll(/[\r\n]/g, ' ');
-    return `${flag.name}: ${JSON.stringify(isHidden ? '(no such file)' : given)} # ${source}`;
+    // The printed file may be saved in another directory.
+    const value = isRelativePath(flag.name, given) ? resolve(plainValue(given)) : given;
+    return `${flag.name}: ${JSON.stringify(isHidden ? '(no such file)' : value)} # ${source}`;
   });
   if (line.env['RAFT_CLUSTER_TOKEN'] !== undefined) {
     lines.push('# RAFT_CLUSTER_TOKEN is not printed. Keep it in the environment, or set cluster-token-file.');

@@ -2,6 +2,7 @@ import { parseCommandLine, readTextFile, requireUtf8 } from '@raft/cli/internal'
 import type { CommandLine, Environment, Flag, Program } from '@raft/cli/internal';
 import { UsageError } from '../usage-error.js';
 import { configFlags, configurableFlags } from './config-file.js';
+import { resolveConfigPath } from './config-paths.js';
 
 /**
  * Reads flags from the command line, the environment and the `--config` file (if supported), in that order of
@@ -32,10 +33,15 @@ export async function readFlags(
     );
   };
   const content = readConfig(file.path, source);
-  const values = [...parseConfig(content, source, configurableFlags(program), onNull)];
+  const flags = configurableFlags(program);
+  const values = new Map(parseConfig(content, source, flags, onNull));
+  for (const { name } of flags.filter((flag) => line.raw(flag) === undefined)) {
+    const text = values.get(name);
+    if (text !== undefined) values.set(name, await resolveConfigPath(name, text, file.path, `${source}: ${name}`));
+  }
   warnings.push(...pitfallWarnings(content, source));
   return line.withDefaults(
-    values.map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
+    values.entries().map(([name, text]) => [name, { text, source: `${source}: ${name}`, origin: 'file' }]),
     warnings,
   );
 }

@@ -1,9 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { InvalidArgumentError, type Logger, type RaftError, StorageError } from '@raft/core';
-import { checkOptional, checkOptions, checkType, guardLogger } from '@raft/core/internal';
+import { checkOptional, checkOptions, guardLogger } from '@raft/core/internal';
 import type { ClusterClient } from '@raft/service';
 import type { RowLogClient } from '@raft/service/internal';
 import { lockDirectory } from '@raft/storage-common';
+import { checkDirectoryPath } from '@raft/storage-common/internal';
 import { findArchive } from '../files/catalog.js';
 import { Archiver } from './archiver.js';
 import { ArchiveWriter } from './writer.js';
@@ -69,7 +70,7 @@ export async function archive(client: ClusterClient, directory: string, options:
  * difference as a `gap`, and earlier points can still be restored. Stop the archiver first, and start it again afterward.
  */
 export async function acceptCluster(client: ClusterClient, directory: string): Promise<void> {
-  checkType('directory', directory, 'string');
+  checkDirectoryPath(directory);
   await findArchive(directory);
   await run(client, directory, { once: true, backupEveryMs: Infinity }, () => true);
 }
@@ -83,7 +84,7 @@ async function run(
   const client = given as ClusterClient & RowLogClient;
   if (typeof client?.readRowLog !== 'function')
     throw new InvalidArgumentError('client must be the result of connect() from @raft/service, or cluster.kv');
-  checkType('directory', directory, 'string');
+  checkDirectoryPath(directory);
   const { backupEveryMs = 24 * HOUR_MS, verifyEveryMs = HOUR_MS, once = false, signal } = options;
   const { keepMs, deleteOlder = false, groupReadable = false } = options;
   const logger = guardLogger(options.logger);

@@ -1,5 +1,6 @@
 import { AbortedError, type FunctionCall, type LogIndex } from '@raft/core';
-import { checkOptional, checkOptions, checkType } from '@raft/core/internal';
+import { checkOptional, checkOptions } from '@raft/core/internal';
+import { checkDirectoryPath } from '@raft/storage-common/internal';
 import { openArchive } from '../files/catalog.js';
 import { Feed } from './feed.js';
 import { toPoint, type Point } from './points.js';
@@ -111,7 +112,7 @@ export async function* readChanges<
   directory: string,
   options: ChangesOptions<Rows, Name> & { readonly stateMachine?: StateMachine | undefined } = {},
 ): AsyncGenerator<ChangeEvent<Rows, Name, ArchivedCall<StateMachine>>, void> {
-  checkType('directory', directory, 'string');
+  checkDirectoryPath(directory);
   checkOptions('readChanges', options, [
     'stateMachine',
     'tables',

@@ -1,8 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogIndex } from '@raft/core';
-import { checkType } from '@raft/core/internal';
-import { isLockSocket } from '@raft/storage-common/internal';
+import { checkDirectoryPath, isLockSocket } from '@raft/storage-common/internal';
 import { openArchive, sizeOf } from '../files/catalog.js';
 import { keepMsOf, type Position } from '../files/format.js';
 
@@ -34,7 +33,7 @@ export interface ArchiveStatus {
  * It notices a missing or truncated file, and corruption that the archiver's regular verification has found.
  */
 export async function archiveStatus(directory: string): Promise<ArchiveStatus> {
-  checkType('directory', directory, 'string');
+  checkDirectoryPath(directory);
   const toPoint = ({ index, time }: Position): ArchiveRange['since'] => ({ index, time: new Date(time) });
   const catalog = await openArchive(directory, { omitsCorrupt: true });
   const ranges = catalog.ranges.map(({ backups, until }) => ({ since: toPoint(backups[0]!), until: toPoint(until) }));

@@ -12,6 +12,7 @@ import {
 } from '@raft/core/internal';
 import { writeSnapshot } from '@raft/service/internal';
 import { saveBackup } from '@raft/storage-common';
+import { checkDirectoryPath } from '@raft/storage-common/internal';
 import { type Catalog, openArchive } from '../files/catalog.js';
 import { refuseNewerBackup } from '../files/newer-backup.js';
 import { throwIfAborted } from './load.js';
@@ -48,7 +49,7 @@ export async function writeBackup(
   file: string,
   options: WriteBackupOptions = {},
 ): Promise<RestoredPoint> {
-  checkType('directory', directory, 'string');
+  checkDirectoryPath(directory);
   checkType('file', file, 'string');
   checkOptions('writeBackup', options, ['stateMachine', 'at', 'acceptOlderKeys', 'signal', 'onProgress', 'logger']);
   checkOptional('acceptOlderKeys', options.acceptOlderKeys, 'boolean');

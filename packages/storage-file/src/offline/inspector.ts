@@ -11,6 +11,7 @@ import type {
   StoreIdentity,
   Verification,
 } from '@raft/core';
+import { checkDirectoryPath } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { nodeFileSystem, pinPath } from '../disk/node-file-system.js';
 import { storageError, withContext } from '../errors.js';
@@ -40,6 +41,7 @@ export interface InspectOptions {
  */
 export async function inspectFileStorage(options: InspectOptions): Promise<StorageInspector> {
   const { fileSystem = nodeFileSystem } = options;
+  checkDirectoryPath(options.directory);
   const directory = pinPath(options.directory, fileSystem);
   await checkDirectory(fileSystem, directory);
   const release = await withContext(`lock ${directory}`, () => fileSystem.lock(directory, () => {}));

@@ -15,7 +15,7 @@ import type {
   Verification,
 } from '@raft/core';
 import { lockDirectory } from '@raft/storage-common';
-import { repairFirstError, SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
+import { checkDirectoryPath, repairFirstError, SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { corrupt, storageError, withContext } from '../errors.js';
 import { GroupKeys } from '../format/keys.js';
@@ -54,6 +54,7 @@ export interface InspectOptions {
  */
 export async function inspectLevelStorage(options: InspectOptions): Promise<StorageInspector> {
   const { directory } = options;
+  checkDirectoryPath(directory);
   const names = [superblockName, databaseName, changeName].map((name) => join(directory, name));
   const found = await withContext(`inspect ${directory}`, () => Promise.all(names.map(exists)));
   if (!found.includes(true)) {
