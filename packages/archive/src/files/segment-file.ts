@@ -70,6 +70,12 @@ export async function syncSegment(directory: string, number: number): Promise<vo
 
 const isHead = (bytes: Buffer, at: number): boolean => crc32(bytes.subarray(at, at + 4)) === bytes.readUInt32LE(at + 4);
 
+/**
+ * An application may drop a feed without ending it, and Node.js throws an uncaught exception if it collects an open file. This keeps
+ * each file until its reader is collected. Closing a file again has no effect, and a failure to close it loses no data.
+ */
+const readers = new FinalizationRegistry<FileHandle>((handle) => void Promise.allSettled([handle.close()]));
+
 /** Reads a segment, which may still be growing. Its methods throw `RAFT_STORAGE_CORRUPT`. */
 export class SegmentReader {
   segment!: Segment;
@@ -82,6 +88,7 @@ export class SegmentReader {
   private constructor(path: string, handle: FileHandle) {
     this.#path = path;
     this.#handle = handle;
+    readers.register(this, handle);
   }
 
   /** Resolves with undefined if the file is missing, or its header is unfinished. */
@@ -178,6 +185,7 @@ export class SegmentReader {
     if (current === undefined || current.size <= (await this.#handle.stat()).size) return false;
     const handle = await open(this.#path, 'r').catch(ignoreMissing);
     if (handle === undefined) return false;
+    readers.register(this, handle);
     await this.#handle.close();
     this.#handle = handle;
     return true;
