@@ -31,20 +31,13 @@ it('keeps using a connection after a few cancellations and many complete calls',
   expect(client.session.closed).toBe(false);
 });
 
-it.each(['grpc-node-js/1.9.15', undefined])(
-  'asks a client that resets finished calls to reconnect: %s',
-  async (agent) => {
-    const client = new Client(await serve());
-    const goaways: number[] = [];
-    client.session.on('goaway', (code) => goaways.push(code));
-    for (let count = 0; count < 3000 && goaways.length === 0; count++) {
-      const { stream, outcome } = client.open('Maintenance/Alarm', { 'user-agent': agent });
-      stream
-        .on('trailers', () => stream.close())
-        .end(Buffer.alloc(5))
-        .resume();
-      await outcome;
-    }
-    expect(goaways[0]).toBe(constants.NGHTTP2_NO_ERROR);
-  },
-);
+it('keeps a watch and its connection while the client cancels calls that have already finished', async () => {
+  const server = await serve();
+  const client = new CancelingClient(server.address);
+  const running = client.open(path);
+  running.write(watch);
+  await once(running, 'data');
+  for (let round = 0; round < 3; round++) await client.cancelLate('/etcdserverpb.Maintenance/Alarm', 500);
+  expect(client.goaways).toEqual([]);
+  await Promise.all([once(running, 'data'), new Client(server).put()]);
+});

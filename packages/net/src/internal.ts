@@ -51,7 +51,7 @@ export type { Inbound } from './server/inbound.js';
 export { listen, socketOptions } from './server/listener.js';
 export { openFileBudget } from './server/open-files.js';
 export type { OpenFileBudget } from './server/open-files.js';
-export { drainBeforeResetLimit } from './server/reset-limit.js';
+export { drainBeforeResetLimit, resetLimitOptions } from './server/reset-limit.js';
 export { maxBytesPerIteration, ServedClient } from './server/served-client.js';
 export type { ClientContext } from './server/served-client.js';
 export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/unauthenticated.js';

@@ -1,6 +1,6 @@
 // Access to private grpc-js fields that are needed to enforce connection limits and to exchange messages directly. The
 // grpc-js version is pinned, and the tests fail if these fields change.
-import type { Http2Server, Http2Stream, ServerHttp2Stream } from 'node:http2';
+import type { Http2Server, Http2Stream, ServerHttp2Stream, ServerOptions } from 'node:http2';
 import type { Readable } from 'node:stream';
 import type { Metadata, Server, ServerInterceptingCallInterface } from '@grpc/grpc-js';
 
@@ -8,6 +8,11 @@ import type { Metadata, Server, ServerInterceptingCallInterface } from '@grpc/gr
 export function http2ServerOf(server: Server): Http2Server {
   const [only] = (Reflect.get(server, 'http2Servers') as ReadonlyMap<Http2Server, unknown>).keys();
   return only as Http2Server;
+}
+
+/** grpc-js passes these options to `node:http2` when it creates an injector. */
+export function http2OptionsOf(server: Server): ServerOptions {
+  return Reflect.get(server, 'commonServerOptions') as ServerOptions;
 }
 
 /** Returns the kind of the method at `path`, or undefined if there is none. */

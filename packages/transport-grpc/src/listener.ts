@@ -12,6 +12,7 @@ import {
   IdleClients,
   listen,
   remoteName,
+  resetLimitOptions,
 } from '@raft/net/internal';
 import type { ThrottledLog, TlsIdentity } from '@raft/net/internal';
 import { AcceptedConnection } from './accepted-connection.js';
@@ -20,7 +21,7 @@ import { neverMs } from './activity.js';
 import type { AnonymousCalls } from './anonymous-calls.js';
 import { afterFirstFrames } from './first-frames.js';
 import { windowBytes } from './flow-control.js';
-import { http2ServerOf, methodKind } from './internals.js';
+import { http2OptionsOf, http2ServerOf, methodKind } from './internals.js';
 import { peerPath } from './method.js';
 import { maxStreams, type ResolvedLimits } from './limits.js';
 
@@ -59,6 +60,7 @@ export class Listener {
       'grpc.enable_channelz': 0,
       interceptors: [anonymous.intercept],
     });
+    Object.assign(http2OptionsOf(this.server), resetLimitOptions);
     this.#injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
     const http2 = http2ServerOf(this.server);
     // grpc-js applies its option `grpc-node.flow_control_window` to clients only.

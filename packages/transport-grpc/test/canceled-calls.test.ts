@@ -19,6 +19,14 @@ test('finishes a running call after its client has canceled many others', async 
   expect((await once(running, 'trailers'))[0]).toMatchObject({ 'grpc-status': '0' });
 });
 
+test('keeps a connection whose client cancels calls that have already finished', async () => {
+  const Run: UnaryMethod = async (payload) => payload;
+  const { address } = await startNode({ services: [{ name: 'test.v1.Test', methods: { Run } }] });
+  const client = new CancelingClient(address);
+  for (let round = 0; round < 3; round++) await client.cancelLate(path, 500);
+  expect([client.goaways, client.session.destroyed]).toEqual([[], false]);
+});
+
 test('keeps streams free for unary calls that do not wait', async () => {
   const allowed: boolean[] = [];
   const Run: UnaryMethod = async (payload, signal, _caller, mayWait) => {

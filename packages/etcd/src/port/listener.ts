@@ -8,6 +8,7 @@ import {
   drainBeforeResetLimit,
   type Limits,
   listen,
+  resetLimitOptions,
   throttledLog,
   type TlsIdentity,
 } from '@raft/net/internal';
@@ -84,6 +85,7 @@ export async function openListener(
   // Node.js would refuse an unknown `Expect` header itself, without a deadline for the body.
   http1.on('request', serveHttp1).on('checkExpectation', serveHttp1);
   const http2 = createHttp2Server({
+    ...resetLimitOptions,
     settings: { maxConcurrentStreams: limits.maxClientRequests, maxHeaderListSize: limits.maxHeaderBytes },
     // `Connection` limits memory with backpressure. This limit, in megabytes, would reset streams instead.
     maxSessionMemory: 2 ** 20,
