@@ -68,7 +68,8 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       async handle(_, call) {
         const header = await context.localHeader(call);
         const status = node.status();
-        const dbSize = Math.round(options.memory?.usedBytes ?? 0);
+        // `etcdctl endpoint status` divides by this size.
+        const dbSize = Math.max(1, Math.round(options.memory?.usedBytes ?? 0));
         return {
           header,
           version: etcdVersion,
