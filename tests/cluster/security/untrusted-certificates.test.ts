@@ -1,4 +1,5 @@
 import { connect as connectPlain } from 'node:net';
+import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import type { Connector, Transport } from '@raft/core';
@@ -107,6 +108,22 @@ describe.each(['tcp', 'grpc'] as const)('over %s', (kind) => {
     const old = { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'ALL:@SECLEVEL=0' } as const;
     await refusedSocket(server, { ca, cert, key, ...old });
     await expectLogged(server, refused('it does not support TLS 1.2 or later'));
+  });
+
+  test.each([
+    ['bad_certificate', 42],
+    ['certificate_unknown', 46],
+    ['unknown_ca', 48],
+  ])('explains the alert %s from a client', async (_, alert) => {
+    const server = await start(kind, '1', own);
+    const [host, port] = server.transport.address.split(':');
+    const socket = connectPlain({ host, port: Number(port) }).on('error', () => {});
+    // Node.js sends no such alert, so it only provides the ClientHello. TLS 1.2 does not encrypt the alert.
+    const hello = new Duplex({ read() {}, write: (bytes: Buffer, _encoding, done) => socket.write(bytes, done) });
+    const client = connect({ socket: hello, maxVersion: 'TLSv1.2' }).on('error', () => {});
+    open.push({ close: () => [client.destroy(), socket.destroy()] });
+    socket.once('data', () => socket.write(Uint8Array.of(21, 3, 3, 0, 2, 2, alert)));
+    await expectLogged(server, refused("it does not trust this server's certificate"));
   });
 
   test('a connection that is reset before its first byte does not affect others', async () => {

@@ -96,7 +96,8 @@ const rejections: Readonly<Record<string, string>> = {
   ERR_SSL_WRONG_VERSION_NUMBER: 'it is not using TLS',
   ERR_SSL_HTTP_REQUEST: 'it is not using TLS',
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: "it does not trust this server's certificate",
-  ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: "it does not trust this server's certificate",
+  'ERR_SSL_SSL/TLS_ALERT_BAD_CERTIFICATE': "it does not trust this server's certificate",
+  'ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_UNKNOWN': "it does not trust this server's certificate",
   ECONNRESET: "it closed the connection during the handshake; it may not trust this server's certificate",
 };
 
