@@ -28,12 +28,19 @@ jobs:
       - run: .ci/run
       # The merge gate leaves out this check of the tarballs.
       - run: pnpm exec node scripts/check-packages.mjs
-      - uses: changesets/action@v1
-        with:
-          version: pnpm changeset version
-          publish: pnpm release ${{ vars.NPM_REGISTRY }}
+      # Optional: for packages without a trusted publisher. `registry-url` of setup-node would also configure a missing token.
+      - name: Store the npm token
+        run: |
+          registry=${NPM_REGISTRY#*:}
+          if [ -n "$NPM_TOKEN" ]; then pnpm config set "${registry%/}/:_authToken" "$NPM_TOKEN"; fi
         env:
-          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
-          # Optional: npm tries trusted publishing first, and uses the token for packages without a trusted publisher.
+          NPM_REGISTRY: ${{ vars.NPM_REGISTRY }}
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+      # The action learns which tags to push from the file in CHANGESETS_OUTPUT, so `pnpm release` must pass that variable on.
+      - uses: changesets/action@v2
+        with:
+          version-script: pnpm changeset version
+          publish-script: pnpm release ${{ vars.NPM_REGISTRY }}
+          github-token: ${{ secrets.GITHUB_TOKEN }}
+        env:
           NPM_CONFIG_PROVENANCE: 'true'

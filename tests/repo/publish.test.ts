@@ -88,3 +88,9 @@ test('the root package.json lists the runtime dependencies of every package', ()
 test('the lockfile works with any registry', () => {
   expect(read('pnpm-lock.yaml')).not.toMatch(/https?:|tarball:/);
 });
+
+// Version 1 finds the published packages in a line that the CLI no longer prints, and then succeeds without pushing their tags.
+test('the release workflow uses a Changesets action that can read the output of the CLI', () => {
+  const [, major] = /changesets\/action@v(\d+)/.exec(read('.github/workflows/release.yaml')) ?? [];
+  expect(Number(major)).toBeGreaterThanOrEqual(2);
+});
