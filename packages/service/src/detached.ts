@@ -1,4 +1,4 @@
-import { allocatePooled } from '@raft/proto/internal';
+import { allocateResult } from '@raft/core/internal';
 
 /**
  * Returns bytes that are safe to retain. A received message is a view of a larger receive buffer, so a small view is
@@ -6,7 +6,7 @@ import { allocatePooled } from '@raft/proto/internal';
  */
 export function detached(bytes: Uint8Array): Uint8Array {
   if (bytes.length * 4 >= bytes.buffer.byteLength) return bytes;
-  const copy = allocatePooled(bytes.length);
+  const copy = allocateResult(bytes.length);
   copy.set(bytes);
   return copy;
 }

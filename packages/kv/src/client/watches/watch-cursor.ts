@@ -1,6 +1,6 @@
 import { type CallOptions, type LogIndex, RaftError } from '@raft/core';
-import { checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
-import { allocatePooled } from '@raft/proto/internal';
+import { allocateResult, checkInteger, checkTimeout, fromDecimal } from '@raft/core/internal';
+import { allocate } from '@raft/proto/internal';
 import {
   type Dispatcher,
   type History,
@@ -71,7 +71,7 @@ export class WatchCursor {
   async fetch(options: CallOptions): Promise<KvChanges> {
     const send = (): Promise<KvChanges> => this.#dispatcher.call(this.#request(0), options);
     const { changes, next } = await this.#receive(send, options);
-    return { changes: changes.map(copyChange), next };
+    return { changes: changes.map((change) => copyChange(change)), next };
   }
 
   /**
@@ -91,7 +91,8 @@ export class WatchCursor {
   async advance(signal: AbortSignal, maxWaitMs?: number): Promise<readonly KvChange[]> {
     const { changes, next } = await this.poll(signal, maxWaitMs);
     this.next = Math.max(this.next, next);
-    return changes.map(copyChange);
+    // A mirror keeps these. In a pool, a key that rarely changes would keep the old values of its neighbors alive.
+    return changes.map((change) => copyChange(change, allocate));
   }
 
   /** A request for the current state must not get the response to an earlier request. */
@@ -177,13 +178,14 @@ function isSmall(changes: readonly KvChange[]): boolean {
 }
 
 /** The copy can be modified, and does not keep the whole response in memory. */
-export function copyChange(change: KvChange): KvChange {
-  const key = copyBytes(change.key);
-  return change.type === 'delete' ? { ...change, key } : { ...change, key, value: copyBytes(change.value) };
+export function copyChange(change: KvChange, allocateCopy: typeof allocate = allocateResult): KvChange {
+  const key = copyBytes(change.key, allocateCopy);
+  if (change.type === 'delete') return { ...change, key };
+  return { ...change, key, value: copyBytes(change.value, allocateCopy) };
 }
 
-function copyBytes(bytes: Uint8Array): Uint8Array {
-  const copy = allocatePooled(bytes.length);
+function copyBytes(bytes: Uint8Array, allocateCopy: typeof allocate): Uint8Array {
+  const copy = allocateCopy(bytes.length);
   copy.set(bytes);
   return copy;
 }

@@ -1,7 +1,6 @@
 // A span is `bytes[start, end)`. Passing the three separately avoids a typed-array view, which costs more than copying
 // or comparing a typical key.
-
-const { Buffer } = globalThis as Partial<Pick<typeof globalThis, 'Buffer'>>;
+import { allocateResult } from '@raft/core/internal';
 
 /** Up to this length, a loop is faster than creating a view for `set`. */
 const maxLoopBytes = 48;
@@ -41,7 +40,7 @@ export function copySpan(bytes: Uint8Array, start: number, end: number, out: Uin
 
 /** Returns a copy, which is a Buffer in Node. */
 export function cloneSpan(bytes: Uint8Array, start: number, end: number): Uint8Array {
-  const out = Buffer === undefined ? new Uint8Array(end - start) : Buffer.allocUnsafe(end - start);
+  const out = allocateResult(end - start);
   copySpan(bytes, start, end, out, 0);
   return out;
 }
