@@ -30,6 +30,9 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
   win32: 0x10000000,
 };
 
+/** Keeps the files of a lock whose caller never releases it. Collecting them would end the lock, and throw an uncaught exception. */
+const held = new Set<Release>();
+
 /**
  * Locks an existing directory until the returned function is called or the process exits. Calls `warn` if the lock
  * cannot exclude all other processes. Throws {@link StorageError} `RAFT_STORAGE_IN_USE` if this or another process has
@@ -40,7 +43,13 @@ const exclusiveOpen: Readonly<Partial<Record<NodeJS.Platform, number>>> = {
  * one machine, and stays after a crash until the next start.
  */
 export async function lockDirectory(directory: string, warn: (message: string) => void): Promise<Release> {
-  return process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory, warn);
+  const unlock = await (process.platform === 'linux' ? lockOnLinux(directory, warn) : lockByOpening(directory, warn));
+  const release: Release = () => {
+    held.delete(release);
+    return unlock();
+  };
+  held.add(release);
+  return release;
 }
 
 async function lockByOpening(directory: string, warn: (message: string) => void): Promise<Release> {

@@ -1,7 +1,9 @@
 import type { FileHandle } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { failWith, replaceCall } from '../../../tests/support/file-faults.js';
+import { collectGarbage } from '../../../tests/support/garbage.js';
 import { lockDirectory } from '../src/index.js';
 
 /** Imitates Windows. Opening a file that is already open fails with `code`, if any. Returns a count of the open files. */
@@ -38,4 +40,14 @@ test('releases the lock if it cannot be verified', async () => {
   const [directory, openFiles] = [temporaryDirectory(), onWindows('EIO')];
   await expect(lockDirectory(directory, () => {})).rejects.toThrow('EIO');
   expect(openFiles()).toBe(0);
+});
+
+// If Node.js collects the lock's file, it also throws an uncaught exception.
+test('keeps the lock if the caller drops the function that releases it', async () => {
+  const directory = temporaryDirectory();
+  const release = new WeakRef(await lockDirectory(directory, vi.fn()));
+  await setImmediate();
+  collectGarbage();
+  expect(release.deref()).toBeDefined();
+  await release.deref()!();
 });
