@@ -1,5 +1,6 @@
 // Records an archive whose newest header has a retention, an oldest backup, the tables of a deploy and a corrupt file. Its log also
 // has a rejection.
+import { rejects } from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pack } from './directories.mjs';
@@ -58,9 +59,7 @@ export async function recordArchiveHeaders(library, root) {
   try {
     await shop.client.propose(['put', 'orders', 'a', 1]);
     await sync({ keepMs });
-    await shop.client.propose(['put', 'orders', 'a', -1]).catch((/** @type {{ code: string }} */ error) => {
-      if (error.code !== 'RAFT_COMMAND_REJECTED') throw error;
-    });
+    await rejects(shop.client.propose(['put', 'orders', 'a', -1]), { code: 'RAFT_COMMAND_REJECTED' });
     await shop.client.propose(['put', 'orders', 'a', 2]);
     await sync({ backupEveryMs: 0 });
 

@@ -12,7 +12,6 @@ import type { RowSetup, RowsRecording } from './release-rows.mjs';
 const inEveryLog = [
   /\["\$rows","append",/,
   /\{"result":/,
-  /\{"error":"the note is locked","code":"LOCKED","fields":/,
   /\{"alarm":"reminders\/switched\/due"\}/,
   /"notes\/switched\/removed",\[\]/,
 ];
@@ -25,6 +24,10 @@ const inLog: Record<RowSetup, RegExp[]> = {
   custom: ofNode,
   embedded: patches,
 };
+
+/** Later releases store only the code of a rejection, with this message. */
+const withDetails = ['73de5d2c', 'f5570e83', '79b2cab8b'];
+const storedMessage = 'the command was rejected; this member has only the code of its error';
 
 /** Returns the snapshot and the entries after it as text. */
 async function storedIn(directory: string, { lastIndex, snapshotIndex }: RowsRecording): Promise<[string, string]> {
@@ -58,11 +61,15 @@ describe.each([...releasesWith('rows'), thisCheckout])('rows of %s', (source) =>
       RegExp(`versioned snapshot, format 2",\\d,\\d+,"${setup === 'embedded' ? 'json' : setup}"`),
     );
     for (const pattern of [...inEveryLog, ...inLog[setup]]) expect(log).toMatch(pattern);
+    const hasDetails = withDetails.includes(source);
+    const message = hasDetails ? 'the note is locked' : storedMessage;
+    expect(log).toContain(`{"error":"${message}","code":"LOCKED"${hasDetails ? ',"fields":' : '}'}`);
 
     const member = await startRows(library, setup, 2, directory);
     onTestFinished(member.stop);
     expect(member.node.status().stateMachineVersion).toMatchObject({ active: 2, replicate: 'rows' });
-    for (const retry of recording.retries) expect(await outcomeOf(member, retry)).toBe(retry.outcome);
+    for (const retry of recording.retries)
+      expect(await outcomeOf(member, retry)).toBe(retry.outcome.replace('the note is locked', message));
     expect(await member.app.read(['all'])).toEqual(recording.contents);
     await member.app.propose(['edit', 'snapshot/edited']);
   });
