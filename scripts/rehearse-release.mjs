@@ -161,7 +161,7 @@ function useAdapters() {
     import { rateLimitStore } from '@raft/adapters/express-rate-limit';
     import { joinCluster } from '@raft/embedded';
     const cluster = await joinCluster({ ephemeral: true, logger() {} });
-    const { totalHits } = await rateLimitStore(cluster.kv, { timeoutMs: 120_000 }).increment('client');
+    const { totalHits } = await rateLimitStore(cluster.kv, { prefix: 'rate/', timeoutMs: 120_000 }).increment('client');
     console.log(String(totalHits));
     await cluster.close();`;
   expectOutput('@raft/adapters', run(directory, 'node', '--input-type=module', '-e', program), '1');

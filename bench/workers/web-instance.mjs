@@ -15,7 +15,7 @@ async function clusterStores() {
   const { sessionStore } = await importFrom('@raft/adapters/express-session', checkout);
   const cluster = await joinCluster(joinOptions);
   await cluster.ready({ timeoutMs: 60_000 });
-  return { limits: rateLimitStore(cluster.kv), sessions: sessionStore(cluster.kv) };
+  return { limits: rateLimitStore(cluster.kv, { prefix: 'rate/' }), sessions: sessionStore(cluster.kv) };
 }
 
 async function redisStores() {

@@ -35,7 +35,7 @@ app.set('trust proxy', Number(process.env['PROXIES'] ?? 0));
 app.get('/ready', (_request, response) => void response.sendStatus(hasStarted ? 200 : 503));
 app.use(
   rateLimit({
-    store: rateLimitStore(cluster.kv, { localFallback: true }), // count per instance during an outage
+    store: rateLimitStore(cluster.kv, { prefix: 'rate/all/', localFallback: true }), // count per instance during an outage
     limit: Number(process.env['REQUESTS_PER_MINUTE'] ?? 100),
   }),
 );

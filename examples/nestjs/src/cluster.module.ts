@@ -13,7 +13,7 @@ export class RateLimitGuard implements CanActivate {
   private readonly store: RateLimitStore;
 
   constructor(@Inject(CLUSTER) cluster: SharedCluster) {
-    this.store = rateLimitStore(cluster.kv, { localFallback: true });
+    this.store = rateLimitStore(cluster.kv, { prefix: 'rate/all/', localFallback: true });
     this.store.init({ windowMs: 60_000, limit });
   }
 

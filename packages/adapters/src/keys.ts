@@ -5,7 +5,11 @@ const escapes = /\uffff([\da-f]{4})/g;
 
 /** Turns any string into a well-formed one. Different names have different results. */
 export function escapeName(name: string | number): string {
-  return String(name).replace(unsafe, (unit) => `\uffff${unit.charCodeAt(0).toString(16)}`);
+  return String(name).replace(unsafe, escapeUnit);
+}
+
+export function escapeUnit(unit: string): string {
+  return `\uffff${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 export function unescapeName(escaped: string): string {

@@ -1,4 +1,4 @@
-import { escapeName, unescapeName } from './keys.js';
+import { escapeName, escapeUnit, unescapeName } from './keys.js';
 import { type AdapterKv, type AdapterOptions, listItems, resolveOptions } from './options.js';
 
 export type { AdapterOptions };
@@ -17,29 +17,32 @@ export interface KeyvStore {
   on(): KeyvStore;
 }
 
-/** Follows the namespace in the keys of Keyv 6. */
+/**
+ * Follows the namespace in the keys of Keyv 6. The first one in a stored key always does, because it is escaped in a
+ * namespace, and in a key without a namespace.
+ */
 const separator = '::';
 
 /**
  * Creates a store for one Keyv instance. Nothing is evicted, so give cached values a TTL.
  *
- * It works with Keyv 5 and 6. Give each Keyv instance its own store, and its own `namespace` or `prefix`. In Keyv 6,
- * `::` ends a namespace, so without a `namespace`, `clear` and `iterator` skip keys that contain it. The limit on the
- * size of a key includes its prefix and namespace.
+ * It works with Keyv 5 and 6. Give each Keyv instance its own store, and its own `namespace` or `prefix`. The limit on
+ * the size of a key includes its prefix and namespace.
  */
 export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStore {
   const { prefix, call } = resolveOptions(kv, options, { name: 'keyvStore', defaultPrefix: 'keyv/' });
   const decoder = new TextDecoder();
   let isKeyv6 = false;
   const scope = (): string => {
-    const namespace = store.namespace ?? '';
+    const { namespace } = store;
+    if (!namespace) return `${prefix}/`;
     // Earlier releases let Keyv 6 put the namespace into the key, and their values must stay readable.
-    if (isKeyv6) return namespace ? `${prefix}/${namespace}${separator}` : `${prefix}/`;
+    if (isKeyv6) return `${prefix}/${escapeName(namespace).replace(/:(?=:|$)/g, escapeUnit)}${separator}`;
     // Escape the namespace, so that clearing `a` does not clear `a/b`.
     return `${prefix}${encodeURIComponent(namespace)}/`;
   };
-  const keyOf = (name: string): string => scope() + escapeName(name);
-  const includesNamespaces = (): boolean => isKeyv6 && !store.namespace;
+  const keyOf = (name: string): string =>
+    scope() + (store.namespace ? escapeName(name) : escapeName(name).replace(/:(?=:)/g, escapeUnit));
   const store: KeyvStore = {
     // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
     opts: { dialect: 'etcd', url: '' },
@@ -56,14 +59,14 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
       return (await call((limits) => kv.delete(keyOf(key), limits))).existed;
     },
     async clear() {
-      if (includesNamespaces()) await deleteEach(store);
-      else await call((limits) => kv.deletePrefix(scope(), limits));
+      if (store.namespace) await call((limits) => kv.deletePrefix(scope(), limits));
+      else await deleteEach(store);
     },
     async *iterator() {
       const start = scope();
       for await (const { key, value } of listItems(kv, start, call)) {
-        const name = unescapeName(decoder.decode(key).slice(start.length));
-        if (!includesNamespaces() || !name.includes(separator)) yield [name, decoder.decode(value)];
+        const name = decoder.decode(key).slice(start.length);
+        if (store.namespace || !name.includes(separator)) yield [unescapeName(name), decoder.decode(value)];
       }
     },
     on: () => store,

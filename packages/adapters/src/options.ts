@@ -13,7 +13,7 @@ export type AdapterKv = Pick<
 >;
 
 export interface AdapterOptions {
-  /** The prefix of the store's keys, which nothing else may use. Default: `session/`, `rate/WINDOW_MS/LIMIT/` or `keyv/`. */
+  /** The prefix of the store's keys, which nothing else may use. Default: `session/` or `keyv/`. */
   readonly prefix?: string | undefined;
   /**
    * A fixed timeout for each call to the cluster. By default, a call waits up to 30 seconds through load and elections,
@@ -26,7 +26,7 @@ export interface AdapterOptions {
 
 interface Adapter {
   readonly name: string;
-  readonly defaultPrefix: string;
+  readonly defaultPrefix?: string;
   readonly extraOptions?: readonly string[];
 }
 
@@ -40,6 +40,8 @@ export function resolveOptions(
     throw wrongType('kv', 'cluster.kv or a KvClient', kv);
   checkOptions(adapter.name, options, ['prefix', 'timeoutMs', ...(adapter.extraOptions ?? [])]);
   const { prefix = adapter.defaultPrefix, timeoutMs } = options;
+  if (prefix === undefined)
+    throw new InvalidArgumentError(`${adapter.name} requires a prefix that no other store uses, such as "rate/login/"`);
   checkType('prefix', prefix, 'string');
   if (prefix === '') throw new InvalidArgumentError('invalid prefix: must not be empty');
   if (!prefix.isWellFormed()) throw new InvalidArgumentError('invalid prefix: must not contain a lone surrogate');

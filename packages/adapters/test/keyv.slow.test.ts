@@ -34,6 +34,43 @@ test('Keyv 6 clears only its own namespace', async () => {
   expect(await Promise.all(caches.map((cache) => cache.get('key')))).toEqual([undefined, 1]);
 });
 
+test('namespaces and keys with colons never overlap', async () => {
+  const options = { prefix: 'colons/' };
+  const keys = ['k', ':k', '::k', 'a::k', 'a:::k', 'b::k', 'a::b::k', '2001:db8::1', '\uffff003a:k', '\uffff::'];
+  const caches = [
+    ...[undefined, 'a', 'a:', 'a::', 'a::b', 'a\uffff003a', ':'].map(
+      (namespace) => new Keyv6(keyvStore(kv, options), namespace ? { namespace } : {}),
+    ),
+    new Keyv(keyvStore(kv, options), { namespace: 'a', useKeyPrefix: false }) as unknown as Keyv6,
+  ];
+  for (const [at, cache] of caches.entries()) await Promise.all(keys.map((key) => cache.set(key, at)));
+  for (const [at, cache] of caches.entries()) {
+    const listed = await Array.fromAsync(cache.iterator() as AsyncIterable<[string, unknown]>);
+    expect(new Map(listed)).toEqual(new Map(keys.map((key) => [key, at])));
+    await cache.clear();
+    expect(await Promise.all(keys.map((key) => cache.get(key)))).toEqual(keys.map(() => undefined));
+  }
+  expect((await kv.listPage('colons/')).items).toEqual([]);
+});
+
+test('Keyv 5 without a namespace does not clear the namespaces of Keyv 6', async () => {
+  const [plain, users] = [store(), new Keyv6(store(), { namespace: 'users' })];
+  await Promise.all([plain.set('::1', '1'), users.set('ada', 1)]);
+  await plain.clear();
+  expect([await plain.get('::1'), await users.get('ada')]).toEqual([undefined, 1]);
+});
+
+test.each([
+  [undefined, 'a:b:', 'stored//a:b:'],
+  ['app:v1', '::1', 'stored//app:v1::::1'],
+])('Keyv 6 with the namespace %s reads and clears the stored key %s', async (namespace, key, whole) => {
+  const cache = new Keyv6(keyvStore(kv, { prefix: 'stored/' }), namespace ? { namespace } : {});
+  await kv.set(whole, '{"value":1}');
+  expect(await cache.get(key)).toBe(1);
+  await cache.clear();
+  expect(await kv.get(whole)).toBeUndefined();
+});
+
 test('Keyv 6 sends a batch without waiting for each key', async () => {
   const cache = new Keyv6(store(), { namespace: 'batch' });
   const keys = Array.from({ length: 501 }, (_, at) => `${at}`);

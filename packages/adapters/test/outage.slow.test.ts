@@ -12,7 +12,11 @@ import type { AdapterKv, AdapterOptions } from '../src/options.js';
 import { serve } from './support.js';
 
 function callEverything(kv: AdapterKv, options?: AdapterOptions): Promise<unknown>[] {
-  const [sessions, limits, cache] = [sessionStore(kv, options), rateLimitStore(kv, options), keyvStore(kv, options)];
+  const [sessions, limits, cache] = [
+    sessionStore(kv, options),
+    rateLimitStore(kv, { ...options, prefix: 'rate/' }),
+    keyvStore(kv, options),
+  ];
   return [
     promisify((done) => sessions.length(done))(),
     promisify((done) => sessions.get('a', done))(),
@@ -112,7 +116,7 @@ test('closing the client ends the calls', async () => {
 test('localFallback counts per instance until the cluster is back, and warns', async () => {
   const { app, kv, setQuorum, advance, run } = await startCluster();
   onTestFinished(() => void vi.useRealTimers());
-  const store = rateLimitStore(kv, { localFallback: true });
+  const store = rateLimitStore(kv, { prefix: 'rate/', localFallback: true });
   const hit = async (client: string) => (await run(store.increment(client))).totalHits;
   await run(kv.increment('rate/c', 7));
   setQuorum(false);
@@ -134,7 +138,11 @@ test.each([
 ])('with passOnStoreError %s, the status is %i', async (passOnStoreError, status) => {
   const { kv } = await startCluster();
   kv.close();
-  const limiter = rateLimit({ store: rateLimitStore(kv), passOnStoreError, logger: { error() {}, warn() {} } });
+  const limiter = rateLimit({
+    store: rateLimitStore(kv, { prefix: 'rate/' }),
+    passOnStoreError,
+    logger: { error() {}, warn() {} },
+  });
   const url = await serve(express().use(limiter, (_request, response) => void response.end()));
   expect((await fetch(url)).status).toBe(status);
 });

@@ -6,55 +6,32 @@ import { rateLimitStore } from '../src/express-rate-limit.js';
 import { serve, startKv } from './support.js';
 
 const kv = await startKv();
-const store = rateLimitStore(kv);
+const store = rateLimitStore(kv, { prefix: 'rate/' });
 
 test('two servers share a limit', async () => {
   const responses = [];
   for (let server = 0; server < 2; server++) {
-    const limiter = rateLimit({ limit: 1, windowMs: 3_600_000, store: rateLimitStore(kv) });
+    const limiter = rateLimit({ limit: 1, windowMs: 3_600_000, store: rateLimitStore(kv, { prefix: 'shared/' }) });
     responses.push(await fetch(await serve(express().use(limiter, (_request, response) => void response.end()))));
   }
   expect(responses.map(({ status }) => status)).toEqual([200, 429]);
   expect(Number(responses[1]?.headers.get('Retry-After'))).toBeGreaterThan(60);
-  const admin = rateLimitStore(kv);
-  admin.init({ limit: 1, windowMs: 3_600_000 });
+  const admin = rateLimitStore(kv, { prefix: 'shared/' });
   expect(await admin.get('127.0.0.1')).toMatchObject({ totalHits: 2 });
   await admin.resetAll();
   expect(await admin.get('127.0.0.1')).toBeUndefined();
 });
 
-test.each([
-  [undefined, 3, 'rate/1000/3/'],
-  [undefined, '3', 'rate/1000/3/'],
-  ['login/', 3, 'login/'],
-])('with the prefix %s and the limit %o, counts under %s', async (prefix, limit, expected) => {
-  const limits = rateLimitStore(kv, { prefix });
-  rateLimit({ store: limits, windowMs: 1000, limit: limit as number });
-  using increment = vi.spyOn(kv, 'increment');
-  await limits.increment('a');
-  expect([limits.prefix, increment.mock.calls[0]?.[0]]).toEqual([expected, `${expected}a`]);
+test.each([undefined, {}, { localFallback: true }])('requires a prefix, which the options %o lack', (options) => {
+  expect(() => rateLimitStore(kv, options as never)).toThrow('requires a prefix');
 });
 
-test('limiters whose limits are functions share counters only if the functions are the same', () => {
-  const prefixes = [() => 3, () => 3, () => 100].map((limit) => {
-    const store = rateLimitStore(kv);
-    store.init({ windowMs: 1000, limit });
-    return store.prefix;
-  });
-  expect(prefixes.map((prefix) => prefix === prefixes[0])).toEqual([true, true, false]);
-});
-
-test.each(['get', 'resetKey'] as const)('%s rejects before init, instead of missing the counter', async (method) => {
-  await expect(rateLimitStore(kv)[method]('a')).rejects.toThrow('call init');
-});
-
-test('resetAll leaves the counters of other limiters', async () => {
-  const [one, ten] = [rateLimitStore(kv), rateLimitStore(kv)];
-  one.init({ windowMs: 7_200_000, limit: 1 });
-  ten.init({ windowMs: 7_200_000, limit: 10 });
-  await Promise.all([one.increment('a'), ten.increment('a')]);
-  await one.resetAll();
-  expect([await one.get('a'), await ten.get('a')]).toMatchObject([undefined, { totalHits: 1 }]);
+test('limiters with equal settings count and reset separately', async () => {
+  const [login, reset] = [rateLimitStore(kv, { prefix: 'login/' }), rateLimitStore(kv, { prefix: 'reset/' })];
+  for (const limits of [login, reset]) rateLimit({ store: limits, windowMs: 7_200_000, limit: 5 });
+  await Promise.all([login.increment('a'), login.increment('a'), reset.increment('a')]);
+  await login.resetAll();
+  expect([await login.get('a'), await reset.get('a')]).toMatchObject([undefined, { totalHits: 1 }]);
 });
 
 test('a refund keeps the window, and does not start one', async () => {
@@ -82,12 +59,12 @@ test.each([
 test.each([{ prefix: '' }, { prefix: '\ud800' }, { timeoutMs: 0 }, { timeout: 1 }])(
   'rejects the options %o',
   (options) => {
-    expect(() => rateLimitStore(kv, options as object)).toThrow(Object.keys(options)[0]);
+    expect(() => rateLimitStore(kv, { prefix: 'rate/', ...options })).toThrow(Object.keys(options)[0]);
   },
 );
 
 test('rejects a cluster in place of its kv', () => {
-  expect(() => rateLimitStore({ kv } as never)).toThrow('cluster.kv');
+  expect(() => rateLimitStore({ kv } as never, { prefix: 'rate/' })).toThrow('cluster.kv');
 });
 
 test.each([
@@ -101,7 +78,7 @@ test.each([
     const [hit] = await Promise.all([increment(...args), delay]);
     return hit.value > 1000 ? { ...hit, remainingMs } : hit;
   });
-  const early = Promise.all([1, 2, 3].map(() => rateLimitStore(kv).increment(client)));
+  const early = Promise.all([1, 2, 3].map(() => rateLimitStore(kv, { prefix: 'rate/' }).increment(client)));
   // This hit lands in the old window, but gets its response after the others have started the new one.
   delay = early;
   const late = store.increment(client);
@@ -111,7 +88,7 @@ test.each([
 
 test('a window ends with its TTL, although the key is deleted later', async () => {
   const { connect, run, advance } = await virtualCluster();
-  const limits = rateLimitStore(connect().client);
+  const limits = rateLimitStore(connect().client, { prefix: 'rate/' });
   limits.init({ windowMs: 1000, limit: 1 });
   await run(limits.increment('a'));
   await advance(1000);

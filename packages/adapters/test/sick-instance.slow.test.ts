@@ -36,7 +36,7 @@ describe.each(isLong ? ['hung', 'full'] : ['hung'])('with a %s disk', (fault) =>
     ['the sole voter', 'remote'],
   ] as const)('on %s, the writes of a %s client fail quickly until it recovers', async (sick, where) => {
     const { client, time, run, setSick } = await startSick(where, sick, fault);
-    const [cache, limits] = [keyvStore(client), rateLimitStore(client, { localFallback: true })];
+    const [cache, limits] = [keyvStore(client), rateLimitStore(client, { prefix: 'rate/', localFallback: true })];
     const isRejected = sick === 'the sole voter' && fault === 'full';
     using _ = vi.spyOn(console, 'error').mockImplementation(() => {});
     const reads = [];
@@ -68,7 +68,7 @@ describe.each(isLong ? ['hung', 'full'] : ['hung'])('with a %s disk', (fault) =>
 
   test('on the leader, a remote client continues with the next leader', async () => {
     const { client, run } = await startSick('remote', 'the leader', fault);
-    expect(await run(rateLimitStore(client).increment('shared'))).toMatchObject({ totalHits: 8 });
+    expect(await run(rateLimitStore(client, { prefix: 'rate/' }).increment('shared'))).toMatchObject({ totalHits: 8 });
   });
 });
 
@@ -76,7 +76,7 @@ test('calls wait for a disk that takes 3 s per write', async () => {
   const { client, time, run, setSick } = await startSick('leader', 'the sole voter', 'hung');
   const hits = [];
   for (let step = 1; step <= 12; step++) {
-    hits.push(rateLimitStore(client).increment('a'));
+    hits.push(rateLimitStore(client, { prefix: 'rate/' }).increment('a'));
     await time.advance(1000);
     if (step % 3 === 0) setSick(false);
     setSick(step < 12);

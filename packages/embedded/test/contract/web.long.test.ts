@@ -7,7 +7,7 @@ const selected = modes({ alone: 'plain' });
 it.concurrent.each(selected)('$name: a web store waits for a leader, and detects an outage', async ({ start }) => {
   await using cluster = await start({ electionTimeoutMs: { min: 1000, max: 1500 } });
   const { a, b, c } = cluster;
-  const store = rateLimitStore(a.kv);
+  const store = rateLimitStore(a.kv, { prefix: 'rate/' });
   await store.increment('before');
   await Promise.all([b.stopMachine(), store.increment('handover'), store.get('handover')]);
   await c.stopMachine();

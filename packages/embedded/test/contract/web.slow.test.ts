@@ -44,15 +44,14 @@ describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
       expect(new Set(await promisify(sessions.all.bind(sessions))())).toEqual(new Set(names.map((id) => ({ id }))));
     });
 
-    it('rate limiters share a counter only if they have the same window and limit', async () => {
-      const hit = async ({ kv }: Instance, windowMs: number, limit: unknown) => {
-        const store = rateLimitStore(kv);
-        store.init({ windowMs, limit });
+    it('rate limiters share a counter only if they have the same prefix', async () => {
+      const hit = async ({ kv }: Instance, prefix: string) => {
+        const store = rateLimitStore(kv, { prefix });
+        store.init({ windowMs: forever, limit: 3 });
         return (await store.increment('client')).totalHits;
       };
-      const first = [hit(a, forever, 3), hit(a, 2 * forever, 3), hit(a, forever, 4), hit(a, forever, () => 3)];
-      expect(await Promise.all(first)).toEqual([1, 1, 1, 1]);
-      expect(await Promise.all([hit(c, forever, 3), hit(b, forever, () => 3)])).toEqual([2, 2]);
+      expect(await Promise.all([hit(a, 'login/'), hit(a, 'reset/')])).toEqual([1, 1]);
+      expect(await Promise.all([hit(c, 'login/'), hit(b, 'reset/')])).toEqual([2, 2]);
     });
   });
 });
