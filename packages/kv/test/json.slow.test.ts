@@ -58,12 +58,12 @@ describe('kv.json', () => {
     await expect(store.mirror({ onChange: 1 as never })).rejects.toMatchObject(invalid);
   });
 
-  it("takes the schema's input and returns its output", async () => {
+  it("takes and returns the schema's output", async () => {
     const schema: StandardSchema<Date, Date | string> = {
       '~standard': { version: 1, validate: (value) => ({ value: new Date(value as string) }) },
     };
     const dates = (await startCluster(['1'])).connect().json('d/', { schema });
-    await dates.set('k', '2030-01-01');
+    await dates.set('k', new Date('2030-01-01'));
     const { value } = await dates.update('k', (old) => new Date(old!.getTime() + 1));
     expectTypeOf(value).toEqualTypeOf<Date>();
     expect([value, (await dates.get('k'))?.value]).toEqual([new Date('2030-01-01T00:00:00.001Z'), value]);
@@ -94,6 +94,28 @@ describe('kv.json', () => {
     await mirror.waitFor(last.revision);
     expect([mirror.get('a')?.value, mirror.get('b'), mirror.size, skipped]).toEqual([6, undefined, 2, ['p/b']]);
     expect(seen.map(line)).toEqual(['b=undefined', 'a=5', 'a=6']);
+  });
+
+  it('throws at an invalid value without onError', async () => {
+    const kv = (await startCluster(['1'])).connect();
+    const store = kv.json('p/', { schema: numbers('async') });
+    const seen: JsonChange<number>[] = [];
+    const [watch, mirror] = [store.watch(), await store.mirror({ onChange: (changes) => seen.push(...changes) })];
+    await store.set('a', 1);
+    const { revision } = await kv.set('p/b', '"x"');
+    await mirror.waitFor((await store.set('c', 3)).revision);
+    const error = { ...invalid, key: 'p/b', revision };
+    await expect(lines(store.list())).rejects.toMatchObject(error);
+    await expect(lines(watch, 2)).rejects.toMatchObject(error);
+    expect(watch.next).toBe(revision);
+    for (const each of [mirror, await store.mirror()]) {
+      expect(() => each.get('b')).toThrow(InvalidValueError);
+      expect(() => [...each]).toThrow(InvalidValueError);
+      expect([each.get('c')?.value, each.size]).toEqual([3, 3]);
+    }
+    await mirror.waitFor((await store.delete('b')).revision);
+    expect([...mirror].map(line)).toEqual(['a=1', 'c=3']);
+    expect(seen.map(line)).toEqual(['a=1', 'c=3', 'b=undefined']);
   });
 
   it('decodes what a mirror lists after a gap', async () => {

@@ -29,7 +29,7 @@ describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start, thr
     const seenByMachine = await tenant.run('request', async () => {
       await kv.set('key/1', 'not JSON');
       await take(json.list());
-      await take(member.kv.json('key/').list());
+      (await member.kv.json('key/').mirror()).close();
       await app.propose(0);
       await member.kv.snapshot('b');
       return app.read(0);

@@ -200,30 +200,32 @@ describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ st
       expect((await newer.get('k'))?.value).toEqual({ logins: 2, email: 'a@b' });
     });
 
-    it('stores generated defaults, and no field that the schema strips', async () => {
+    it('refuses a value that the schema would change', async () => {
       const store = a.kv.json('output/', { schema: z.object({ id: z.string().default(() => crypto.randomUUID()) }) });
-      await store.set('k', { password: 'secret' } as object);
-      expect(await read(b, 'output/k')).toBe(JSON.stringify((await store.get('k'))?.value));
+      await expect(store.set('k', {} as never)).rejects.toThrow('would fill in "id"');
+      await expect(store.set('k', { id: 'a', password: 'secret' } as never)).rejects.toThrow('would remove "password"');
+      expect(await b.kv.get('output/k')).toBeUndefined();
     });
 
     it('never applies a transform twice', async () => {
       const store = a.kv.json('twice/', { schema: z.number().transform((euros) => euros * 100) });
       await b.kv.set('twice/k', '3');
-      await store.update('k', (old) => old!);
+      await expect(store.update('k', (old) => old!)).rejects.toThrow(InvalidValueError);
       expect((await store.get('k'))?.value).toBe(300);
     });
 
-    it('keeps skipped values out of the log and of errors', async () => {
+    it('keeps invalid values out of the log and of errors', async () => {
       await Promise.all([b.kv.set('skip/text', 'swordfish'), b.kv.set('skip/throws', '"swordfish"')]);
       const schema = z.string().transform((value) => BigInt(value));
       const errors: unknown[] = [];
-      await take(a.kv.json('skip/', { schema }).list());
+      await take(a.kv.json('skip/', { schema }).list()).catch((error: unknown) => errors.push(error));
+      (await a.kv.json('skip/', { schema }).mirror()).close();
       await take(a.kv.json('skip/', { schema, onError: (error) => errors.push(error) }).list());
       await untilLogged(a, 'invalid_value', 'skip/throws');
       expect([
         errors.length,
         inspect([errors, a.logs], { depth: null, maxArrayLength: null }).includes('swordfish'),
-      ]).toEqual([2, false]);
+      ]).toEqual([3, false]);
     });
 
     it('applies each concurrent update once', async () => {

@@ -1,8 +1,14 @@
 import { InvalidValueError } from '../../errors.js';
 
-export type Properties = Record<string, unknown>;
 /** Property names and array indexes, from the root of a value. */
-export type Path = readonly string[];
+export type Path = readonly (string | number)[];
+
+/** A place where a schema's output is not the JSON that it got. */
+export interface Difference {
+  readonly path: Path;
+  readonly change: 'convert' | 'fill in' | 'remove';
+  readonly input: unknown;
+}
 
 /**
  * Like `JSON.stringify`, but rejects what that would silently change. An object with `toJSON`, such as a Date, is read
@@ -39,19 +45,19 @@ function describeUnsupported(value: unknown): string | undefined {
   return `an instance of ${value.constructor?.name || 'a class'}`;
 }
 
-export function isObject(value: unknown): value is Properties {
+export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-export function isPlain(value: unknown): value is Properties {
+export function isPlain(value: unknown): value is Record<string, unknown> {
   if (!isObject(value)) return false;
   // A comparison with Object.prototype would fail for objects from another realm, such as Jest's.
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-export function hasToJson(value: unknown): value is { toJSON(): unknown } {
-  return isObject(value) && typeof value['toJSON'] === 'function';
+export function isPairOfArrays(a: unknown, b: unknown): b is unknown[] {
+  return Array.isArray(a) && Array.isArray(b) && a.length === b.length;
 }
 
 /** Ignores inherited properties, because data can have names such as `constructor` and `__proto__`. */
@@ -63,24 +69,30 @@ export function valueAt(value: unknown, path: Path): unknown {
   return path.reduce(own, value);
 }
 
-/** Assigns a property, even one named `__proto__`. */
-export function put(object: object, name: string, value: unknown): void {
-  if (name !== '__proto__') (object as Properties)[name] = value;
-  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
+export function nameOf(path: Path): string {
+  return path.length === 0 ? 'the value' : JSON.stringify(path.join('.'));
 }
 
-/** Leaves out the properties that become undefined. */
-export function mapProperties(object: object, map: (value: unknown, name: string) => unknown): Properties {
-  const mapped = {};
-  for (const name of Object.keys(object)) {
-    const value = map((object as Properties)[name], name);
-    if (value !== undefined) put(mapped, name, value);
+/** Compares a schema's input with the JSON of its output. The order of properties does not matter. */
+export function differences(text: string, output: unknown): Difference[] {
+  const found: Difference[] = [];
+  function compare(input: unknown, result: unknown, path: Path): void {
+    if (input === result) return;
+    if (isPairOfArrays(input, result)) {
+      for (const [at, element] of result.entries()) compare(own(input, at), element, [...path, at]);
+    } else if (isPlain(input) && isPlain(result)) {
+      for (const name of Object.keys(input))
+        if (!Object.hasOwn(result, name)) found.push({ path: [...path, name], change: 'remove', input: input[name] });
+      for (const name of Object.keys(result)) compare(own(input, name), result[name], [...path, name]);
+    } else if (!hasText(result, JSON.stringify(input))) {
+      found.push({ path, change: input === undefined ? 'fill in' : 'convert', input });
+    }
   }
-  return mapped;
+  if (!hasText(output, text)) compare(JSON.parse(text), output, []);
+  return found;
 }
 
-/** Whether `text` is the JSON of `value`. This is much faster than {@link isSame}, but depends on the property order. */
-export function hasText(value: unknown, text: string): boolean {
+function hasText(value: unknown, text: string): boolean {
   try {
     return JSON.stringify(value) === text;
   } catch {
@@ -90,21 +102,25 @@ export function hasText(value: unknown, text: string): boolean {
 }
 
 /**
- * Compares two outputs of a schema. As in JSON, an undefined property equals a missing one, and -0 equals 0.
- * A schema can create its methods each time, so all functions are equal.
+ * Returns a string that is equal for equal outputs of a schema. Returns a unique symbol if that cannot be decided, as for
+ * an instance, which may have private fields.
  */
-export function isSame(a: unknown, b: unknown): boolean {
-  if (a === b || Object.is(a, b)) return true;
-  if (typeof a === 'function') return typeof b === 'function';
-  if (!isObject(a) || !isObject(b) || Array.isArray(a) !== Array.isArray(b)) return false;
-  if (Array.isArray(a)) return a.length === b['length'] && a.every((element, at) => isSame(element, b[at]));
-  if (isPlain(a) ? !isPlain(b) : isPlain(b) || !isSame(contentsOf(a), contentsOf(b))) return false;
-  const isShared = (name: string): boolean => isSame(own(a, name), own(b, name));
-  return Object.keys(a).every(isShared) && Object.keys(b).every((name) => Object.hasOwn(a, name) || isShared(name));
-}
-
-/** The state that an instance, such as a Date or a Set, keeps outside its properties. */
-function contentsOf(value: object): unknown {
-  if (hasToJson(value)) return value.toJSON();
-  return Symbol.iterator in value ? [...(value as Iterable<unknown>)] : undefined;
+export function fingerprint(output: unknown): string | symbol {
+  function print(given: unknown): string {
+    const value = isObject(given) && typeof given['toJSON'] === 'function' ? given['toJSON']() : given;
+    if (value === undefined) return '';
+    if (typeof value === 'bigint') return `${value}n`;
+    if (Array.isArray(value)) return `[${value.length}:${value.map(print).join()}]`;
+    if (value instanceof Set || value instanceof Map) return `entries${print([...value.entries()])}`;
+    if (describeUnsupported(value) !== undefined) throw new TypeError('not comparable');
+    if (!isObject(value)) return JSON.stringify(value);
+    const names = Object.keys(value).filter((name) => value[name] !== undefined);
+    const properties = names.sort().map((name) => `${JSON.stringify(name)}:${print(value[name])}`);
+    return `{${properties.join()}}`;
+  }
+  try {
+    return print(output);
+  } catch {
+    return Symbol();
+  }
 }
