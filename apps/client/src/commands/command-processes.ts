@@ -1,4 +1,5 @@
 import { spawn, spawnSync } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { memberOf, membersOf } from './process-table.js';
@@ -31,16 +32,19 @@ export class CommandProcesses {
   /** Rejects with a `NotDoneError` if the command cannot be started. */
   static async start(command: Command): Promise<CommandProcesses> {
     const watchdog = isWindows ? undefined : startWatchdog();
+    const lifeline = watchdog?.stdin?.on('error', () => {});
+    const idPipe = watchdog?.stdio[3] as Writable | undefined;
     try {
-      return new CommandProcesses(await spawnCommand(command), command.stdin === 'inherit', watchdog);
+      return new CommandProcesses(await spawnCommand(command, idPipe), command.stdin === 'inherit', lifeline);
     } catch (error) {
-      watchdog?.end();
+      lifeline?.end();
       throw error;
+    } finally {
+      idPipe?.destroy();
     }
   }
 
   private constructor({ pid, exited }: SpawnedCommand, sharesConsole: boolean, watchdog: Writable | undefined) {
-    watchdog?.write(`${pid}\n`);
     this.exited = exited.finally(() => (this.#hasExited = true));
     this.#pid = pid;
     this.#sharesConsole = sharesConsole;
@@ -115,10 +119,11 @@ function kill(target: number, signal: NodeJS.Signals | 0): boolean {
 
 /**
  * If this process is killed, nothing renews its lock, so the command must not keep running. The watchdog reads the
- * command's ID from a pipe, and kills its processes if the pipe closes before a second line arrives.
+ * command's ID from a pipe that the command's parent writes to. It then kills the command's processes if its stdin,
+ * which only this process holds, closes before a line arrives.
  */
 const watchdogScript = `
-  read -r session || exit
+  read -r session <&3 || exit
   read -r line && exit
   kill -s KILL -- "-$session"
   read -r own rest < /proc/self/stat && [ "$own" = $$ ] || exit
@@ -127,13 +132,13 @@ const watchdogScript = `
   done
 `;
 
-function startWatchdog(): Writable | undefined {
+function startWatchdog(): ChildProcess | undefined {
   const watchdog = spawn('/bin/sh', ['-c', watchdogScript], {
     env: {},
-    stdio: ['pipe', 'ignore', 'ignore'],
+    stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
     detached: true,
   });
   // Some container images have no shell. There, the command ends with the container.
   watchdog.on('error', () => {});
-  return watchdog.stdin?.on('error', () => {});
+  return watchdog.pid === undefined ? undefined : watchdog;
 }

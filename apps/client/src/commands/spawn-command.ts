@@ -1,7 +1,9 @@
+import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
+import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 import { getSystemErrorMap } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 
 export interface Command {
@@ -18,7 +20,7 @@ export interface SpawnedCommand {
   readonly exited: Promise<number>;
 }
 
-type Report = { readonly pid: number } | { readonly failure: string } | { readonly exitCode: number };
+type Report = { readonly pid: number } | { readonly failure: string };
 
 /** The exit code that a shell reports for a process that a signal ended. */
 export function exitCodeOfSignal(signal: NodeJS.Signals): number {
@@ -26,15 +28,28 @@ export function exitCodeOfSignal(signal: NodeJS.Signals): number {
 }
 
 /**
+ * The source of the command's parent, which exits with the command's exit code. It is a separate process for two reasons.
+ *
+ * The command runs before its ID is known. If raft-client were killed at that moment, it could not tell the watchdog.
+ * The parent survives, and the watchdog waits for it to write the ID.
+ *
  * Node.js reports exit code 0 for a process that was killed by a signal that it has no name for, such as SIGRTMIN.
- * Linux shows the real status in /proc, but only until the event loop reaps the process. So a worker thread starts the
- * command, and blocks its own event loop until it has read the status.
+ * Linux shows the real status in /proc, but only until the event loop reaps the process. So the parent blocks its event
+ * loop until it has read the status.
  */
-const workerSource = `
-  const { parentPort, workerData: { program, args, env, stdin } } = require('node:worker_threads');
-  const { readFileSync, readlinkSync } = require('node:fs');
+const parentSource = `
+  const { closeSync, readFileSync, readlinkSync, writeSync } = require('node:fs');
   const { signals } = require('node:os').constants;
-  const fail = (error) => parentPort.postMessage({ failure: error.code ?? error.message });
+  // A service manager signals all processes. The command decides whether to exit.
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2']) process.on(name, () => {});
+  // Otherwise, Node.js would reset the terminal, which may belong to the shell again.
+  process.on('exit', () => [0, 1, 2].forEach((fd) => closeSync(fd)));
+  // If raft-client is gone, nobody needs the report.
+  process.on('uncaughtException', () => process.exit(1));
+  const [requestFd, reportFd, watchdogFd] = [3, 4, 5];
+  const { program, args, env, hasWatchdog } = JSON.parse(readFileSync(requestFd, 'utf8'));
+  const report = (message) => writeSync(reportFd, JSON.stringify(message) + '\\n');
+  const fail = (error) => report({ failure: error.code ?? error.message });
 
   function waitForSignalNumber(pid) {
     try {
@@ -50,32 +65,48 @@ const workerSource = `
     }
   }
 
+  let child;
   try {
-    const options = { env, stdio: [stdin, 'inherit', 'inherit'], detached: process.platform !== 'win32' };
-    const child = require('node:child_process').spawn(program, args, options).on('error', fail);
+    const options = { env, stdio: 'inherit', detached: process.platform !== 'win32' };
+    child = require('node:child_process').spawn(program, args, options).on('error', fail);
     if (child.pid !== undefined) {
-      parentPort.postMessage({ pid: child.pid });
+      if (hasWatchdog) writeSync(watchdogFd, child.pid + '\\n');
+      report({ pid: child.pid });
       const number = waitForSignalNumber(child.pid);
       child.on('exit', (code, name) => {
         const signal = signals[name] ?? number;
-        parentPort.postMessage({ exitCode: signal > 0 ? 128 + signal : code });
+        process.exitCode = signal > 0 ? 128 + signal : code;
       });
     }
   } catch (error) {
+    if (child?.pid) process.kill(-child.pid, 'SIGKILL');
     fail(error);
   }
 `;
 
-/** Starts a command in a new session. Rejects with {@link NotDoneError} if it cannot be started. */
-export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
+/**
+ * Starts a command in a new session, and writes its ID to `watchdog`. Rejects with {@link NotDoneError} if it cannot be
+ * started.
+ */
+export async function spawnCommand(command: Command, watchdog: Writable | undefined): Promise<SpawnedCommand> {
   return new Promise<SpawnedCommand>((resolve, reject) => {
-    const worker = new Worker(workerSource, { eval: true, execArgv: [], env: {}, workerData: command });
+    const parent = spawn(process.execPath, ['-e', parentSource], {
+      // Settings such as NODE_OPTIONS are meant for the command.
+      env: Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('NODE_'))),
+      stdio: [command.stdin, 'inherit', 'inherit', 'pipe', 'pipe', watchdog ?? 'ignore'],
+      detached: process.platform !== 'win32',
+    }).on('error', reject);
     const exited = new Promise<number>((exit) => {
-      worker.on('error', reject).on('message', (report: Report) => {
-        if ('pid' in report) resolve({ pid: report.pid, exited });
-        else if ('exitCode' in report) exit(report.exitCode);
-        else reject(Object.assign(new Error(report.failure), { code: report.failure }));
-      });
+      parent.on('exit', (code, signal) => exit(code ?? exitCodeOfSignal(signal!)));
+    });
+    parent.on('close', (code, signal) => reject(new Error(`its parent process exited with ${signal ?? code}`)));
+    const [request, reports] = [parent.stdio[3] as Writable, parent.stdio[4] as Readable];
+    request.on('error', reject).end(JSON.stringify({ ...command, hasWatchdog: watchdog !== undefined }));
+    createInterface(reports).once('line', (line) => {
+      const report = JSON.parse(line) as Report;
+      reports.destroy();
+      if ('pid' in report) resolve({ pid: report.pid, exited });
+      else reject(new Error(report.failure));
     });
   }).catch((error: NodeJS.ErrnoException) => {
     throw startError(command.program, error.code ?? error.message);
