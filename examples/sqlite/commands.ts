@@ -3,6 +3,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { InvalidArgumentError } from '@raft/core';
 import type { Applied } from '@raft/core';
 import type { Command, Outcome } from './protocol.ts';
+import { ResultRows } from './rows.ts';
 import { changesSchema, parseCommand, prepare, quote, reject } from './sql.ts';
 import type { Parsed } from './sql.ts';
 
@@ -36,7 +37,8 @@ export function setUpWriter(writer: DatabaseSync): void {
 }
 
 export function setAppliedIndex(writer: DatabaseSync, index: number): void {
-  writer.prepare('UPDATE raft SET applied = ?').run(index);
+  // `run` would throw if the last inserted rowid is not a safe integer.
+  writer.exec(`UPDATE raft SET applied = ${index}`);
 }
 
 /**
@@ -53,14 +55,17 @@ export function execute(writer: DatabaseSync, { command, index }: Applied<Comman
     if (dropsTable) writer.exec('PRAGMA foreign_keys = off');
     writer.exec('BEGIN IMMEDIATE');
     let changes = 0;
+    let returned: ResultRows | undefined;
     for (const statement of statements) {
       if (changesSchema(statement)) changeSchema(writer, statement);
+      else if (statement.tokens.includes('returning'))
+        changes += runReturning(writer, statement, (returned ??= new ResultRows()));
       else changes += run(writer, statement);
     }
     if (dropsTable) checkForeignKeys(writer);
     setAppliedIndex(writer, index);
     writer.exec('COMMIT');
-    return { changes };
+    return { changes, ...(returned && { rows: returned.rows }) };
   } catch (error) {
     if (writer.isTransaction) writer.exec('ROLLBACK');
     if (!isCausedBySql(error)) throw error;
@@ -85,8 +90,16 @@ export function isCausedBySql(error: unknown): error is Error {
 
 function run(writer: DatabaseSync, statement: Parsed): number {
   const prepared = prepare(writer, statement);
-  if (!changesSchema(statement) && prepared.columns().length > 0) reject('a command cannot return rows; use a query');
+  if (!changesSchema(statement) && prepared.columns().length > 0)
+    reject('a command cannot return rows without RETURNING; use a query');
   return Number(prepared.run(...statement.values).changes);
+}
+
+/** Unlike `lastInsertRowid`, the rows do not depend on what this connection has run before. */
+function runReturning(writer: DatabaseSync, statement: Parsed, result: ResultRows): number {
+  const before = result.rows.length;
+  result.add(prepare(writer, statement).iterate(...statement.values));
+  return result.rows.length - before;
 }
 
 function changeSchema(writer: DatabaseSync, statement: Parsed): void {

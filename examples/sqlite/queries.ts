@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { setImmediate } from 'node:timers/promises';
 import { isCausedBySql } from './commands.ts';
 import type { Rows, Statement } from './protocol.ts';
+import { ResultRows } from './rows.ts';
 import { parseQuery, prepare, quote, reject } from './sql.ts';
 
-const MAX_RESULT_LENGTH = 1_000_000;
 const SLICE_MS = 4;
 
 export function select(reader: DatabaseSync, query: Statement): Rows {
@@ -13,16 +13,9 @@ export function select(reader: DatabaseSync, query: Statement): Rows {
     const parsed = parseQuery(query);
     const statement = prepare(reader, parsed);
     if (statement.columns().length === 0) reject('a query must be one SELECT');
-    statement.setReadBigInts(true);
-    const rows = [];
-    let length = 0;
-    for (const found of statement.iterate(...parsed.values)) {
-      const row = Object.fromEntries(Object.entries(found).map(([name, value]) => [name, toJson(value)]));
-      length += JSON.stringify(row).length;
-      if (length > MAX_RESULT_LENGTH) reject(`the result is longer than ${MAX_RESULT_LENGTH} characters; use LIMIT`);
-      rows.push(row);
-    }
-    return rows;
+    const result = new ResultRows();
+    result.add(statement.iterate(...parsed.values));
+    return result.rows;
   } catch (error) {
     // Only the message of a `RaftError` reaches a remote client.
     if (isCausedBySql(error)) reject(error.message);
@@ -30,20 +23,17 @@ export function select(reader: DatabaseSync, query: Statement): Rows {
   }
 }
 
-function toJson(value: SQLOutputValue): string | number | null {
-  if (value instanceof Uint8Array) return value.toBase64();
-  if (typeof value !== 'bigint') return value;
-  return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
-}
-
 /** Hashes the schema and all rows, and yields to the event loop every few milliseconds. */
 export async function hashRows(connection: DatabaseSync, signal: AbortSignal): Promise<string> {
   const schema = connection.prepare('SELECT type, name, sql FROM sqlite_schema ORDER BY name, type').all();
   const hash = createHash('sha256').update(JSON.stringify(schema));
   const tables = schema.filter(({ type, name }) => type === 'table' && name !== 'raft');
+  // A virtual generated column is not stored, and computing it can fail.
+  const stored = connection.prepare('SELECT name FROM pragma_table_xinfo(?) WHERE hidden != 2');
   let yieldAt = 0;
   for (const { name } of tables) {
-    const scan = connection.prepare(`SELECT * FROM ${quote(name)} NOT INDEXED`);
+    const columns = stored.all(name!).map((column) => quote(column['name']));
+    const scan = connection.prepare(`SELECT ${columns.join()} FROM ${quote(name)} NOT INDEXED`);
     hash.update('table');
     scan.setReadBigInts(true);
     for (const row of scan.iterate()) {

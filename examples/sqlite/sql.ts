@@ -11,6 +11,8 @@ export interface Parsed {
 }
 
 const MAX_SQL_LENGTH = 100_000;
+/** SQLite's limit. Many more would overflow the stack, because `node:sqlite` takes each value as an argument. */
+const MAX_VALUES = 32_766;
 const space = /[ \t\n\f\r\uFEFF]+|--[^\n]*|\/\*.*?(?:\*\/|$)/s;
 const quoted = /'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?/;
 const tokenPattern = new RegExp(`(${space.source})|${quoted.source}|\\?\\d*|[\\w$\\x80-\\uFFFF]+|.`, 'gs');
@@ -54,25 +56,52 @@ export function prepare(connection: DatabaseSync, { sql, tokens }: Parsed): Stat
   // `node:sqlite` cannot interrupt a statement, so endless recursion would hang the node, and again after a restart.
   const plan = tokens.includes('with') ? connection.prepare(`EXPLAIN QUERY PLAN ${sql}`).all() : [];
   if (plan.some(({ detail }) => detail === 'RECURSIVE STEP')) reject('recursive queries are not allowed');
-  return connection.prepare(sql);
+  const prepared = connection.prepare(sql);
+  // Otherwise `node:sqlite` throws for a large integer, even for the rowid of an earlier insert.
+  prepared.setReadBigInts(true);
+  return prepared;
 }
 
-/** Returns at least one statement. The argument comes from the network, so it can be any JSON value. */
-function parse(statement: Statement | null): Parsed[] {
+/** The argument comes from a client, so it can be any value. UTF-8 cannot store half of a surrogate pair. */
+export function checkStatement(statement: Statement | null | undefined): void {
   const { sql, values = [] } = statement ?? {};
-  if (typeof sql !== 'string' || sql.includes('\0')) reject('sql must be a string without NUL characters');
+  if (!isText(sql) || sql.includes('\0')) reject('sql must be a string of valid Unicode without NUL characters');
   if (sql.length > MAX_SQL_LENGTH) reject(`sql is longer than ${MAX_SQL_LENGTH} characters; pass data in values`);
-  if (!Array.isArray(values) || !values.every(isValue)) reject('values must be an array of strings, numbers and nulls');
+  if (!Array.isArray(values) || values.length > MAX_VALUES)
+    reject(`values must be an array with at most ${MAX_VALUES} elements`);
+  const invalid = values.findIndex((value) => !isValue(value));
+  if (invalid >= 0)
+    reject(`values must be valid Unicode strings, null, or numbers other than NaN, but values[${invalid}] is not`);
+}
+
+const isText = (value: unknown): value is string => typeof value === 'string' && value.isWellFormed();
+
+const isValue = (value: unknown): boolean =>
+  value === null || isText(value) || (typeof value === 'number' && !Number.isNaN(value));
+
+/** Returns at least one statement. */
+function parse(statement: Statement): Parsed[] {
+  checkStatement(statement);
+  const { sql, values = [] } = statement;
   // `node:sqlite` binds every number as a REAL, so a TEXT column would store 5 as "5.0".
-  const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(value) : value));
+  const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(value!) : value));
   const parts = [...split(sql)].map((part) => ({ ...part, values: bound })).filter(({ tokens }) => tokens.length > 0);
   if (parts.length === 0) reject('sql does not contain a statement');
   if (parts.length > 1 && values.length > 0) reject('statements cannot share values; pass an array of statements');
-  for (const part of parts) checkNames(part, unsafeName);
+  for (const part of parts) {
+    checkNames(part, unsafeName);
+    // SQLite would bind NULL in place of a missing value.
+    const expected = countParameters(part);
+    if (values.length < expected) reject(`too few values: expected ${expected}, but got ${values.length}`);
+  }
   return parts;
 }
 
-const isValue = (value: unknown): boolean => value === null || typeof value === 'string' || typeof value === 'number';
+/** A plain `?` gets the number after the largest one so far. */
+const countParameters = ({ tokens }: Parsed): number =>
+  tokens
+    .filter((token) => token.startsWith('?'))
+    .reduce((count, token) => (token === '?' ? count + 1 : Math.max(count, Number(token.slice(1)))), 0);
 
 function* split(sql: string): Generator<Omit<Parsed, 'values'>> {
   let tokens: string[] = [];
