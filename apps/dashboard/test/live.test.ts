@@ -9,6 +9,7 @@ import type { Say } from '../src/live/news.js';
 import type { LiveNode, LiveReport } from '../src/live/report.js';
 import { nameOf } from '../src/live/names.js';
 import { lagOf, membersOf } from '../src/live/report.js';
+import { rangeOf } from '../src/live/strips.js';
 import { viewOf } from '../src/live/view.js';
 import { words as en } from '../src/live/words.en.js';
 import { words as zh } from '../src/live/words.zh.js';
@@ -119,9 +120,39 @@ describe('the dashboard reports the event:', () => {
     ['Voters: 1 2; learners: 4.', report(), report({ 1: changed({ index: 8, voters: ['1', '2'], learners: ['4'] }) })],
     ['Node 3 is requesting votes for term 3.', report(), report({ 3: { role: 'preCandidate' } })],
     ['Node 3 took a snapshot at index 8,000.', report(), report({ 3: { snapshotIndex: 8000 } })],
-    // A node that has restarted with the snapshot that it took when it stopped.
-    ['Node 3 loaded a snapshot at index 9,000.', report(), report({ 3: { snapshotIndex: 9000, firstIndex: 9001 } })],
+    // The node may have taken this snapshot, received it, or read it from disk after a restart.
+    ['Node 3 now has a snapshot at index 9,000.', report(), report({ 3: { snapshotIndex: 9000, firstIndex: 9001 } })],
   ])('%s', (text, before, after) => expect(say(changes(before, after))).toBe(text));
+});
+
+it.each([
+  [
+    false,
+    'Node 3 exited. Its data remains on disk.',
+    'Node 3 restarted and recovered its term, vote and log from disk.',
+  ],
+  [true, 'Node 3 exited. Its data was only in memory, and is lost.', 'Node 3 restarted without its data.'],
+])('says what a killed node keeps (isVolatile: %s)', (isVolatile, killed, restarted) => {
+  const where = (state: 'running' | 'ended'): LiveReport => ({
+    ...report(),
+    local: { processes: { 3: state }, isolated: [], dropped: {}, load: 0, isVolatile },
+  });
+  expect(say(changes(where('running'), where('ended')))).toBe(killed);
+  expect(say(changes(where('ended'), where('running')))).toBe(restarted);
+});
+
+it.each([1e6, 1e15])('scales the logs from index %d for a lagging node, but not for an empty one', (base) => {
+  const healthy = { ...status, firstIndex: base + 1, lastIndex: base + 900, commitIndex: base + 900 };
+  const spanWith = (other: Partial<Status>): number => rangeOf([healthy, healthy, { ...healthy, ...other }]).span;
+  expect(spanWith({ firstIndex: 1, lastIndex: 0, commitIndex: 0 })).toBe(200);
+  expect(spanWith({ commitIndex: 0 })).toBe(200);
+  expect(spanWith({ lastIndex: base + 600, commitIndex: base + 600 })).toBe(800);
+});
+
+it('describes an empty log', () => {
+  expect(en.logOf('3', 1, 0, 0)).toBe('Log of 3: no entries; committed up to 0');
+  expect(zh.logOf('3', 1, 0, 0)).toContain('没有条目');
+  expect(en.logOf('3', 1, 1, 0)).toContain('entries 1 to 1');
 });
 
 function labeled(given: LiveReport, labels: readonly string[] = ['a', 'b', 'c']): LiveReport {
@@ -247,10 +278,11 @@ it("charts the serving node's heap, and warns while it is almost full", () => {
 
 describe('the costliest calls', () => {
   it('name their node, and point to the leader only if this node does not run commands', () => {
+    const scopeText = 'since it started. Each member counts only its own queries.';
     const scope = (given: Partial<LiveReport>): string => describeCostScope({ ...report(), ...given }, en);
     expect(scope({ self: '2', storesRows: true })).toMatch(/^On node 2, .* open the dashboard of node 1\.$/);
-    expect(scope({ self: '1', storesRows: true })).toBe('On node 1, since it started.');
-    expect(scope({ self: '2' })).toBe('On node 2, since it started.');
+    expect(scope({ self: '1', storesRows: true })).toBe(`On node 1, ${scopeText}`);
+    expect(scope({ self: '2' })).toBe(`On node 2, ${scopeText}`);
     const { nodes } = report({ 1: 'silent', 2: { leaderId: undefined } });
     expect(scope({ self: '2', storesRows: true, nodes })).toContain('knows of no leader');
   });

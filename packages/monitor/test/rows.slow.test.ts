@@ -114,6 +114,10 @@ it('searches an index for a plain value, as a string or else as a number', async
     const { text } = await get(`?table=users&index=byCity&match=${encodeURIComponent(match)}`);
     expect(rowLinks(text)).toEqual([`?table=users&key=${key}`]);
   }
+  expect((await get('?table=users&index=byCity&match=par')).text).toContain(
+    'No rows. A search matches the exact value',
+  );
+  expect((await get('?table=users&from=zz')).text).toContain('No rows.</p>');
 });
 
 it.each([

@@ -32,6 +32,8 @@ export interface LiveReport {
     readonly isolated: readonly string[];
     /** For each node, the range of entries that a leader most recently overwrote. */
     readonly dropped: Readonly<Record<string, { readonly from: number; readonly to: number } | undefined>>;
+    /** Whether the nodes keep their data only in memory. */
+    readonly isVolatile?: boolean;
     /** The generated write load, in writes per second. */
     readonly load: number;
   };

@@ -3,7 +3,7 @@ import { colorOf } from '../picture/terms.js';
 import type { UiWords } from '../words/ui.en.js';
 import { nameOf } from './names.js';
 import { membersOf, membershipOf } from './report.js';
-import type { LiveReport, MemberView } from './report.js';
+import type { LiveNode, LiveReport, MemberView } from './report.js';
 import { formatIndex } from './units.js';
 import type { LiveWords } from './words.en.js';
 
@@ -16,9 +16,7 @@ interface StripsProps {
 /** Lists each node's role and last contact, with the tail of its log as a horizontal bar, aligned by index. */
 export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   const known = report.nodes.flatMap(({ status }) => (status === undefined ? [] : [status]));
-  const last = Math.max(1, ...known.map(({ lastIndex }) => lastIndex));
-  const shortest = Math.min(last, ...known.map(({ lastIndex, commitIndex }) => Math.min(lastIndex, commitIndex)));
-  const span = Math.min(last, spanFor(last - shortest));
+  const { last, span } = rangeOf(known);
   const addresses = membershipOf(report)?.addresses;
   // The bars are colored by term, so the legend takes the color of their latest entries.
   const latestTerm = Math.max(0, ...known.map(({ terms }) => terms?.at(-1)?.term ?? 0));
@@ -53,9 +51,15 @@ export function Strips({ report, ui, words }: StripsProps): JSX.Element {
   );
 }
 
-/** Returns how many entries to show so that the logs' differences fit. It grows by factors of 4 to rescale rarely. */
-function spanFor(difference: number): number {
-  return 200 * 4 ** Math.max(0, Math.ceil(Math.log(difference / 100) / Math.log(4)));
+/** Returns the last index, and how many entries to show so that the logs' differences fit. */
+export function rangeOf(logs: readonly NonNullable<LiveNode['status']>[]): { last: number; span: number } {
+  const last = Math.max(1, ...logs.map(({ lastIndex }) => lastIndex));
+  const compacted = Math.min(...logs.map(({ firstIndex, lastIndex }) => (lastIndex < last ? last : firstIndex - 1)));
+  // Including a node that is behind the whole log would shrink the other logs to nothing.
+  const ends = logs.map((log) => Math.min(log.lastIndex, log.commitIndex)).filter((end) => end >= compacted);
+  // The span grows by factors of 4 to rescale rarely.
+  const steps = Math.ceil(Math.log((last - Math.min(last, ...ends)) / 100) / Math.log(4));
+  return { last, span: Math.min(last, 200 * 4 ** Math.max(0, steps)) };
 }
 
 interface StripProps {

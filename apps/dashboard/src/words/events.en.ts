@@ -74,7 +74,7 @@ export const events = {
   commits: (leader: string, index: number, hasClient: boolean) =>
     `Entry ${index} is on disk on a quorum, so node ${leader} commits it and all earlier entries. Every future leader will have it.${hasClient ? ' The client receives its response.' : ''}`,
   countsOldTerm: (leader: string, index: number, old: number, term: number) =>
-    `Entry ${index} is now on a majority, but it is from term ${old}, and node ${leader} is the leader of term ${term}. A leader never commits an entry from an earlier term by counting replicas, because another leader could still overwrite it.`,
+    `Entry ${index} is now on a majority, but it is from term ${old}, and node ${leader} is the leader of term ${term}. A leader never commits an entry from an earlier term by counting replicas, because that alone does not prove it safe.`,
   goesBack: (leader: string, node: string) =>
     `Node ${leader} learns that node ${node} is missing earlier entries, and moves its next index back to where the logs match.`,
   counts: (leader: string, node: string, index: number) =>

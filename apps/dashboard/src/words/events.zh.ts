@@ -64,7 +64,7 @@ export const events: EventWords = {
   commits: (leader, index, hasClient) =>
     `条目 ${index} 已在多数节点的磁盘上，所以 ${leader} 提交它以及之前的所有条目。此后当选的领导者都一定有这个条目。${hasClient ? '客户端得到答复。' : ''}`,
   countsOldTerm: (leader, index, old, term) =>
-    `条目 ${index} 现在已在多数节点上。但它属于任期 ${old}，而 ${leader} 是任期 ${term} 的领导者：它不会靠数副本来提交旧任期的条目，因为别的领导者仍可能把它替换掉。`,
+    `条目 ${index} 现在已在多数节点上。但它属于任期 ${old}，而 ${leader} 是任期 ${term} 的领导者：它不会靠数副本来提交旧任期的条目，因为仅凭副本数不能证明它是安全的。`,
   goesBack: (leader, node) => `${leader} 得知 ${node} 缺少更早的条目，于是把 nextIndex 回退到两份日志匹配的位置。`,
   counts: (leader, node, index) => `${leader} 记下：${node} 已把日志持久化到索引 ${index}（即 matchIndex）。`,
 

@@ -3,7 +3,7 @@ import type { Envelope, Step, TurnEvent } from '../playground/step.js';
 import { events } from './events.en.js';
 import type { EventWords } from './events.en.js';
 import { explainChange } from './explain-change.js';
-import { arrival, deadline, explain, fact, loss, nodeOf, quiet } from './explain.js';
+import { arrival, commit, deadline, explain, fact, loss, nodeOf, quiet } from './explain.js';
 import type { Fact } from './explain.js';
 
 type SilentMs = (id: string) => number;
@@ -136,18 +136,13 @@ function sending(message: Envelope['message'], { arrived }: TurnEvent): Fact[] {
 
 /** Explains commits and compactions caused by the node's own disk or state machine rather than by a message. */
 function commits(arrived: TurnEvent['arrived'], old: NodeView, node: NodeView): Fact[] {
-  const { id, commitIndex, role, compactedTo, log } = node;
+  const { id, commitIndex, role, compactedTo } = node;
   const isCounted = arrived.some(
     ({ message: { type } }) => type === 'appendEntriesResponse' || type === 'appendEntries',
   );
-  const hasClient = log.some(
-    ({ index, type }) => type === 'command' && index > old.commitIndex && index <= commitIndex,
-  );
   const isSent = arrived.some(({ message: { type } }) => type === 'installSnapshot');
   return [
-    ...(role === 'leader' && commitIndex > old.commitIndex && !isCounted
-      ? [fact((say) => say.commits(id, commitIndex, hasClient), '§5.3', 'advanceCommitIndex')]
-      : []),
+    ...(role === 'leader' && commitIndex > old.commitIndex && !isCounted ? [commit(old, node)] : []),
     ...(compactedTo > old.compactedTo && !isSent ? [fact((say) => say.snapshot(id), '§7', 'compact')] : []),
   ];
 }

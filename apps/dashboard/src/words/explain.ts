@@ -108,7 +108,7 @@ export function arrival(
     case 'appendEntries':
       return append(message, response, before, after);
     case 'appendEntriesResponse':
-      return countReplicas(message, before, after);
+      return countReplicas(message, before, after, view);
     case 'installSnapshot':
       return after.compactedTo > before.compactedTo
         ? [fact((say) => say.restores(to, after.compactedTo), '§7', 'snapshotInstalled')]
@@ -208,20 +208,27 @@ function countReplicas(
   { from, to, matchIndex, rejection }: Of<'appendEntriesResponse'>,
   before: NodeView,
   after: NodeView,
+  { nodes }: ClusterView,
 ): Fact[] {
+  // A leader steps down when it commits its own removal.
+  if ((before.role === 'leader' || after.role === 'leader') && after.commitIndex > before.commitIndex)
+    return [commit(before, after)];
   if (after.role !== 'leader')
     return [before.role === 'leader' ? fact((say) => say.givesUp(to)) : quiet((say) => say.isLate(to, from), '§5.1')];
-  const hasClient = after.log.some(
-    ({ index, type }) => type === 'command' && index > before.commitIndex && index <= after.commitIndex,
-  );
-  if (after.commitIndex > before.commitIndex)
-    return [fact((say) => say.commits(to, after.commitIndex, hasClient), '§5.3', 'advanceCommitIndex')];
   if (rejection !== undefined) return [fact((say) => say.goesBack(to, from), '§5.3', 'decrementNextIndex')];
   const entry = after.log.find(({ index }) => index === matchIndex);
   const isNoteworthy = isOnMajority(after, matchIndex) && !isOnMajority(before, matchIndex);
-  if (entry?.type === 'command' && isNoteworthy && entry.term < after.term)
+  const isCommitted = nodes.some(({ commitIndex }) => commitIndex >= matchIndex);
+  if (entry?.type === 'command' && isNoteworthy && !isCommitted && entry.term < after.term)
     return [fact((say) => say.countsOldTerm(to, matchIndex, entry.term, after.term), '§5.4.2', 'advanceCommitIndex')];
   return [quiet((say) => say.counts(to, from, matchIndex), '§5.3', 'receiveAppendEntriesResponse')];
+}
+
+/** Explains a leader's commit. The clients of earlier leaders get no response from this one. */
+export function commit(before: NodeView, { id, term, log, commitIndex }: NodeView): Fact {
+  const committed = log.filter(({ index }) => index > before.commitIndex && index <= commitIndex);
+  const hasClient = committed.some((entry) => entry.type === 'command' && entry.term === term);
+  return fact((say) => say.commits(id, commitIndex, hasClient), '§5.3', 'advanceCommitIndex');
 }
 
 /** Whether the node's log contains the entry. Logs have no gaps, so it can be looked up by offset. */

@@ -31,7 +31,7 @@ export const lessons: Readonly<Record<LessonId, LessonText>> = {
   write: {
     title: 'Log replication and commit',
     intro:
-      'The leader appends each command to its log and replicates it to the followers with AppendEntries messages. Hatched entries are uncommitted and can still be lost. Solid entries are committed and permanent. Node 3 is about to be isolated.',
+      'The leader appends each command to its log and replicates it to the followers with AppendEntries messages. An entry is hatched until its node learns that it is committed. Solid entries are committed and permanent. Node 3 is about to be isolated.',
     questions: [
       {
         ask: 'Entry x is on disk on nodes 1 and 2, which is two out of three. Can node 1 acknowledge the write to its client?',

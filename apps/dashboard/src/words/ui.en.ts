@@ -66,7 +66,7 @@ export const ui = {
   logs: 'Logs',
   committed: 'committed',
   applied: 'and applied',
-  uncommitted: 'uncommitted',
+  uncommitted: 'not known to be committed',
   compacted: (to: number) => `1 … ${to} in the snapshot`,
   logOf: (id: string, terms: string, commit: number, applied: number) =>
     `Log of ${id}: terms ${terms || 'none'}; committed up to ${commit}, applied up to ${applied}`,

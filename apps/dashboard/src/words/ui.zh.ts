@@ -64,7 +64,7 @@ export const ui: UiWords = {
   logs: '日志',
   committed: '已提交',
   applied: '并已应用',
-  uncommitted: '尚未提交',
+  uncommitted: '尚不知是否已提交',
   compacted: (to) => `1 … ${to} 在快照中`,
   logOf: (id, terms, commit, applied) => `${id} 的日志：任期 ${terms || '无'}；已提交到 ${commit}，已应用到 ${applied}`,
   ring: '集群',

@@ -35,11 +35,12 @@ export async function servePage(
         const polled = watch.poll(addresses);
         const leaders = polled.filter(({ status, isSilent }) => status?.role === 'leader' && !isSilent);
         const [leader] = leaders.toSorted((a, b) => b.status!.term - a.status!.term);
+        const { states: processes, isolated, dropped } = nodes;
         return {
           clusterId: layout.clusterId,
           nodes: polled,
           store: store.poll(layout.nodes.find(({ id }) => id === leader?.id)?.http),
-          local: { processes: nodes.states, isolated: nodes.isolated, dropped: nodes.dropped, load: load.perSecond },
+          local: { processes, isolated, dropped, isVolatile: layout.storage === 'inmemory', load: load.perSecond },
         };
       },
       release() {

@@ -62,6 +62,8 @@ export interface LocalReport {
   readonly isolated: readonly string[];
   /** The entries that a leader most recently overwrote in each node's log. */
   readonly dropped: Readonly<Record<string, DroppedEntries | undefined>>;
+  /** Whether the nodes keep their data only in memory. */
+  readonly isVolatile: boolean;
   /** Writes per second that `raft-cluster` generates. */
   readonly load: number;
 }

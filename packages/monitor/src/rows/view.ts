@@ -178,7 +178,8 @@ function singleRow({ items: [item] }: Listing): Markup | undefined {
 }
 
 function rowList({ items }: Listing, search: Search): Markup {
-  if (items.length === 0) return html`<p>No rows.</p>`;
+  const hint = search.match !== undefined && ' A search matches the exact value of the index, including its case.';
+  if (items.length === 0) return html`<p>No rows.${hint}</p>`;
   const columns = columnsOf(items.map(({ row }) => row));
   const lines = items.map(({ key, row }) => {
     const link = html`<a href="${urlOf({ table: search.table, key: formatKey(key) })}">${formatKey(key)}</a>`;
