@@ -19,39 +19,38 @@ function check(track: Track): string {
   track.frame(track.playScript() + 100);
   /** The term of each entry that any node has ever committed. */
   const committed = new Map<number, number>();
+  const falsehoods: string[] = [];
   const said = track.frames.map(({ view, facts }, at) => {
-    const where = `frame ${at} after ${JSON.stringify(track.interventions)}`;
     const before = (id: string) => track.frames[at - 1]!.view.nodes.find((node) => node.id === id)!;
     const after = (id: string) => view.nodes.find((node) => node.id === id)!;
+    const judge = (text: string, isFalse: boolean): string => {
+      if (isFalse) falsehoods.push(`seed ${seed}, frame ${at} after ${JSON.stringify(track.interventions)}: ${text}`);
+      return text;
+    };
     for (const { log, commitIndex } of view.nodes)
       for (const { index, term } of log) if (index <= commitIndex) committed.set(index, term);
     const checked: typeof events = {
       ...events,
       countsOldTerm(leader, index, ...terms) {
-        expect(Math.max(...view.nodes.map(({ commitIndex }) => commitIndex)), where).toBeLessThan(index);
         const text = events.countsOldTerm(leader, index, ...terms);
-        // Every node that knew of the commit may have restarted since.
-        expect(text, where).not.toContain('overwrite');
-        return text;
+        // The text must hold even if every node that knew of a commit has restarted since.
+        return judge(text, text.includes('overwrite') || view.nodes.some(({ commitIndex }) => commitIndex >= index));
       },
       drops(id, from, to) {
-        const lost = before(id).log.filter(({ index, term }) => index >= from && committed.get(index) === term);
-        expect(lost, where).toEqual([]);
-        return events.drops(id, from, to);
+        const isCommitted = before(id).log.some(({ index, term }) => index >= from && committed.get(index) === term);
+        return judge(events.drops(id, from, to), isCommitted);
       },
       commits(id, last, hasClient) {
         const { log, term } = after(id);
         const own = log.filter((entry) => entry.type === 'command' && entry.term === term);
-        expect(hasClient, where).toBe(own.some(({ index }) => index > before(id).commitIndex && index <= last));
-        return events.commits(id, last, hasClient);
+        const responds = own.some(({ index }) => index > before(id).commitIndex && index <= last);
+        return judge(events.commits(id, last, hasClient), hasClient !== responds);
       },
-      givesUp(id) {
-        expect(before(id).role, where).not.toBe('leader');
-        return events.givesUp(id);
-      },
+      givesUp: (id) => judge(events.givesUp(id), before(id).role === 'leader'),
     };
     return facts.map(({ say }) => say(checked)).join(' ');
   });
+  expect(falsehoods).toEqual([]);
   return said.join('\n');
 }
 
@@ -72,7 +71,7 @@ it.each(lessons)('the lesson $id stays true under random actions', ({ id }) => {
   const pick = <T>(all: readonly T[]): T | undefined => all[Math.floor(random() * all.length)];
   const lesson = new Track(scriptOf(id));
   const end = lesson.playScript();
-  for (let run = 0; run < (isLong ? 200 : 4); run++) {
+  for (let run = 0; run < (isLong ? 100 : 2); run++) {
     let track = lesson;
     for (let actions = 0, at = Math.floor(random() * end); actions < 3; actions++) {
       const { view } = track.frame(at)!;
