@@ -270,8 +270,7 @@ describe('runs', () => {
       await cluster.clock.settle();
       const member = await cluster.recreate('1', {}, from);
       addJob(member);
-      await member.node.start();
-      await nextRun();
+      await Promise.all([member.node.start(), nextRun()]);
     };
     await restart();
     await restart();

@@ -1,4 +1,3 @@
-import { systemClock } from '../../clock.js';
 import type { Clock } from '../../clock.js';
 import { checkedChunk } from './checked-calls.js';
 
@@ -13,7 +12,7 @@ const MAX_BLOCK_BYTES = 256 * 1024;
  * part that the consumer has not taken stays in memory. Calls `onEnd` when the state is no longer needed.
  */
 export function readAhead(
-  source: AsyncIterable<Uint8Array>,
+  open: () => AsyncIterable<Uint8Array>,
   clock: Clock,
   onEnd: () => void,
 ): AsyncIterableIterator<Uint8Array> {
@@ -24,20 +23,18 @@ export function readAhead(
   let isRead = false;
   let isClosed = false;
 
-  // A slice starts in a separate timer, so that no caller runs a codec between a `yield` and the copy, and overwrites a
-  // buffer that both use. That does not cover a stream that awaits the same promise as a caller.
-  // A test may not advance its own clock while it waits for a snapshot.
-  const isRealTime = clock === systemClock();
-  const nextSlice = (): Promise<void> =>
-    new Promise((resolve) => (isRealTime ? clock.setTimer(clock.now(), resolve) : clock.defer(resolve)));
+  // The first slice is deferred too. A snapshot begins right after a batch, whose callers are about to run their codecs.
+  const nextSlice = (): Promise<void> => new Promise((resolve) => clock.defer(resolve));
 
   async function read(): Promise<void> {
     let block = new Uint8Array(0);
     let used = 0;
     let limit = MAX_AHEAD_BYTES;
-    if (isRealTime) await nextSlice();
+    await nextSlice();
+    if (isClosed) return;
     let until = clock.now() + SLICE_MS;
-    for await (const given of source) {
+    // Open the stream only now. A Node.js stream that fails before it is iterated would crash the process.
+    for await (const given of open()) {
       if (isClosed) return;
       const chunk = checkedChunk(given);
       if (used + chunk.length > block.length) {

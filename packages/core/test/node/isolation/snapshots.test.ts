@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { virtualClock } from '../../../../../tests/support/virtual-clock.js';
@@ -55,6 +56,21 @@ describe('a snapshot without a view', () => {
     expect(snapshot.end).toBe('broken');
   });
 
+  test.each([
+    ['directly', (stream: Readable) => stream],
+    [
+      'in a generator',
+      async function* (stream: Readable) {
+        yield* stream;
+      },
+    ],
+  ])('reports a Node.js stream that fails to open, returned %s', async (_, wrap) => {
+    const snapshot = () => wrap(new Readable({ construct: (done) => done(new Error('cannot open')) }));
+    const { node, run } = await startBank({ snapshot });
+    await expect(run(node.snapshot())).rejects.toThrow('cannot open');
+    await expect(run(node.propose(1))).resolves.toBe(1);
+  });
+
   test('does not make commands wait for the disk', async () => {
     const { clock, cluster, node, run } = await startBank({});
     const { storage } = cluster.member('1');
@@ -75,7 +91,7 @@ describe('a snapshot without a view', () => {
       for (; yielded++ < 10;) yield chunk;
     }
     const clock = virtualClock();
-    const chunks = readAhead(endless(), clock, () => {});
+    const chunks = readAhead(endless, clock, () => {});
     await clock.settle();
     expect(yielded).toBe(6);
     await chunks.return!();

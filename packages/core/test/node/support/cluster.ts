@@ -65,16 +65,18 @@ export interface ClusterOptions {
 
 const address = (id: NodeId): string => `127.0.0.1:700${id}`;
 
-/** A node with a `version` replays its log during `start`, in tasks that the clock holds. */
+/** Runs the tasks that the clock holds, if `call` waits for them. */
+async function driven(call: Promise<void>, clock: VirtualClock): Promise<void> {
+  const outcome = watch(call);
+  await setImmediate();
+  while (outcome.end === 'hanging') await clock.turn();
+  return call;
+}
+
+/** During `start`, a node with a `version` replays its log, and a founder reads its on-disk state. */
 function driveStart(node: TestNode, clock: VirtualClock): void {
   const start = node.start.bind(node);
-  node.start = async () => {
-    const starting = start();
-    const outcome = watch(starting);
-    await setImmediate();
-    while (outcome.end === 'hanging') await clock.turn();
-    return starting;
-  };
+  node.start = () => driven(start(), clock);
 }
 
 /** For `describe.each`. A definition with a `version` adds steps to the start of a cluster and of a member. */
@@ -126,6 +128,8 @@ export function testCluster({
       transport,
       stateMachine: machine(),
       bootstrap,
+      // Tests name log indexes, and decide when the first snapshot is taken.
+      bootstrapFromClock: false,
       clock,
       heartbeatIntervalMs: 50,
       electionTimeoutMs: { min: 200, max: 400 },
@@ -149,7 +153,8 @@ export function testCluster({
       logEvents,
     };
     if (!namesSuccessors) stoppingLikeCrash(transport, () => member.node.status().state === 'stopped');
-    if (machine === versionedRecorder) driveStart(member.node, clock);
+    if (machine === versionedRecorder || (ids.length > 1 && all.stateMachine.appliedIndex !== undefined))
+      driveStart(member.node, clock);
     members.set(id, member);
     return member;
   }
@@ -192,7 +197,7 @@ export function testCluster({
     },
     async end() {
       for (const { id, node } of members.values()) {
-        await node.stop().catch(() => 'tests that make close fail check the error themselves');
+        await driven(node.stop(), clock).catch(() => 'tests that make close fail check the error themselves');
         await transports.get(id)?.close();
       }
       await clock.settle();
