@@ -59,6 +59,16 @@ test('a persistent state machine applies the rest of the log once and is then to
   expect(calls).toEqual([resumeIndex]);
 });
 
+test('the state machine is told that its state is restored', async () => {
+  const disk = recorderDisk();
+  await recovered(disk);
+  const contexts: unknown[] = [];
+  const stateMachine = { ...durableRecorder(disk), recovered: (_: number, context: unknown) => contexts.push(context) };
+  const { node } = await cluster.recreate('1', { stateMachine });
+  await Promise.all([node.start(), cluster.clock.settle()]);
+  expect(contexts).toEqual([{ hasPredecessor: false, isRestored: true }]);
+});
+
 test('a start that fails between the snapshot and the reset of the log is completed by the next one', async () => {
   const disk = recorderDisk();
   const storage = await recovered(disk);

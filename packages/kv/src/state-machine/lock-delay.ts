@@ -4,7 +4,8 @@
 //
 // A new cluster waits for the caller's TTL, but for at least 10 s and at most 60 s. A healed cluster waits for the longest
 // of three times: the caller's TTL, up to 60 s; the longest TTL that any of its locks has had, up to 10 s; and the full TTL
-// of each client that was holding or waiting for this lock, unless that client has reconnected. Timeout errors mention the delay.
+// of each client that was holding or waiting for this lock, unless that client has reconnected. A restored cluster does the same,
+// without the limit of 10 s. Timeout errors mention the delay.
 //
 // The only replicated state is the marker, an ordinary lease on the lock `__recovery`, whose remaining time tells the
 // time since then. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
@@ -21,7 +22,8 @@ export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & {
     const record = expirations.get(lease);
     return record === undefined ? 0 : (expirations.listener?.remainingMs(record) ?? record.ttlMs);
   };
-  const isRecovered = leases.recoveredIndex > 0;
+  // A new cluster can have a `recoveredIndex` too, but only that of a restored or healed one is below its first revision.
+  const isRecovered = leases.recoveredIndex > 0 && leases.recoveredIndex !== store.baseRevision;
   const marker = leases.queueOf(markerLock);
   const markerId = (marker.holders[0] ?? marker.firstWaiter)?.id;
   let ageMs: number | undefined;

@@ -63,3 +63,27 @@ describe('a store that takes over from a predecessor', () => {
     expect([delayOf(store, 'short', 500), delayOf(store, 'long', 30_000)]).toEqual([10_000, 30_000]);
   });
 });
+
+it.each([false, true])(
+  'a restored store also blocks all locks for the longest TTL (predecessor: %s)',
+  async (hasPredecessor) => {
+    const store = new Store();
+    store.apply({ revokeLease: { id: store.grant('released', hourMs) } });
+    const marker = (store.index += 1000);
+    store.machine.recovered(marker, { hasPredecessor, isRestored: true });
+    await store.restart();
+    expect(delayOf(store, 'other', 1000)).toBe(hourMs);
+    store.apply({ revokeLease: { id: marker - 1 } });
+    expect(delayOf(store, 'unknown', 30_000)).toBe(30_000);
+  },
+);
+
+it('a new store that begins at the latest version delays locks after a sign of a predecessor', async () => {
+  const store = new Store();
+  store.machine.upgraded(store.machine.commandVersions.latest);
+  store.machine.recovered((store.index += 1000), { hasPredecessor: false });
+  await store.restart();
+  const id = store.grant('l', 30_000);
+  const delays = [false, true].map((hasPredecessor) => store.query({ type: 'lockDelay', id, hasPredecessor }).delayMs);
+  expect(delays).toEqual([0, 30_000]);
+});

@@ -33,7 +33,7 @@ export async function finishRecovery(starting: Starting, startup: Startup): Prom
   const { configuration } = new ConfigurationLog(initial.configurations).latest;
   const snapshot = { index, term, configuration, configurationIndex: index };
   try {
-    await new FirstSnapshot(starting).store(snapshot);
+    await new FirstSnapshot(starting).store(snapshot, { hasPredecessor: false, isRestored: true });
   } catch (error) {
     // Continue without the jump if the state cannot be snapshotted, so that the application still gets its data back.
     // This is not possible if the state machine has already been notified of the jump.
