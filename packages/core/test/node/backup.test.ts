@@ -309,7 +309,7 @@ describe('state that the founders had before the first entry', () => {
     await wipe(ids, (id) => withDigest(id === '1' ? imported() : empty()));
     await cluster.clock.advance(125_000);
     for (const { log } of cluster.members) expect(log.at(-1)?.message).toContain('have different data');
-    await wipe(['2', '3'], (id) => (id === '2' ? withDigest(imported()) : imported()));
+    await wipe(['2', '3'], () => withDigest(imported()));
     expect(await read('3')).toEqual(['old']);
   });
 

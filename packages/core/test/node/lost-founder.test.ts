@@ -299,16 +299,53 @@ describe('founders with imported on-disk state', () => {
     expect(commandsOf('1')).toEqual(['old', 'new']);
   });
 
-  it('form the cluster and warn if the state machine cannot take snapshots', async () => {
-    const snapshot = (): never => {
-      throw new Error('not implemented');
-    };
-    cluster = testCluster({ storage: newDisk, options: () => ({ ...defaults, ...on(imported(), { snapshot }) }) });
+  const failing = (): never => {
+    throw new Error('the disk is full');
+  };
+
+  it('stop if their first snapshot fails, and store it at the next start', async () => {
+    cluster = testCluster({ storage: newDisk, ids: ['1'], options: defaults });
+    await start('1', on(imported(), { snapshot: failing }));
+    const errors: string[] = [];
+    cluster.member('1').node.on('fatal', ({ error }) => errors.push(error.message));
+    await cluster.clock.advance(5000);
+    expect(errors).toEqual([expect.stringMatching(/storing the first snapshot.*the disk is full/)]);
+    await start('1', on(imported()));
+    await write('1', 'new');
+    await start('1', on(recorderDisk()));
+    await write('1', 'last');
+    expect(commandsOf('1')).toEqual(['old', 'new', 'last']);
+  });
+
+  it.each(['snapshot', 'digest'])('do not start if the %s for the comparison fails', async (method) => {
+    cluster = testCluster({ storage: newDisk, options: () => on(imported(), { [method]: failing }) });
+    await expect(cluster.member('1').node.start()).rejects.toThrow(/cannot compare.*the disk is full/);
+  });
+
+  it('form the cluster without a snapshot if the state machine has no restore method', async () => {
+    const methods = { snapshot: undefined, restore: undefined };
+    cluster = testCluster({ storage: newDisk, options: () => ({ ...defaults, ...on(imported(), methods) }) });
     await cluster.elect();
     await write('3', 'new');
     expect(commandsOf('3')).toEqual(['old', 'new']);
-    expect(logOf('3')).toContain('a snapshot could not be taken: not implemented');
-    expect(logOf('3')).toContain('it will differ from the other members');
+  });
+
+  it.each([
+    ['the size of their snapshots', () => ({})],
+    [
+      'digest, even without snapshots',
+      (disk: RecorderDisk) => ({ restore: undefined, digest: () => `${disk.applied.length}` }),
+    ],
+  ])('wait until they have the same data, comparing it by %s', async (_, methodsOf) => {
+    const startOn = (id: string, disk: RecorderDisk) => start(id, on(disk, methodsOf(disk)));
+    cluster = testCluster({ storage: newDisk, options: defaults });
+    for (const id of ['1', '2', '3']) await startOn(id, id === '2' ? imported() : recorderDisk());
+    await cluster.clock.advance(10_000);
+    expect(leaders()).toEqual([]);
+    for (const id of ['1', '2', '3']) expect(logOf(id)).toContain('have different data');
+    for (const id of ['1', '3']) await startOn(id, imported());
+    await write('3', 'new');
+    expect(commandsOf('3')).toEqual(['old', 'new']);
   });
 
   it('wait after an interrupted restore that is restarted without the backup, until that node is emptied', async () => {
