@@ -31,7 +31,8 @@ it("the tutorial's bank logs the row entries that the reference shows", async ()
   ];
   for (const call of calls) await Promise.allSettled([node.propose(call, { timeoutMs: 60_000 })]);
 
-  const entries = await storage.entries(1, node.status().lastIndex, Number.POSITIVE_INFINITY);
+  const { firstIndex, lastIndex } = node.status();
+  const entries = await storage.entries(firstIndex, lastIndex, Number.POSITIVE_INFINITY);
   const logged = entries
     .map(({ data }) => new TextDecoder().decode(data))
     .filter((text) => text.startsWith('["$rows",'));

@@ -131,6 +131,8 @@ export function startApplication({ core, fileStorage, memoryNetwork }, name, dir
   return core.startNode({
     id: '1',
     bootstrap: { 1: '1' },
+    // The log must hold the whole state.
+    bootstrapFromClock: false,
     storage: fileStorage({ directory, segmentBytes: 128 * 1024 }),
     transport: memoryNetwork().transport,
     stateMachine: applications[name].define(core)(),

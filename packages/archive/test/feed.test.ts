@@ -128,8 +128,11 @@ test('an index belongs to the history that has it, or else to the newest', async
   await expect(world.feed({ since: world.moment() })).rejects.toMatchObject(gone);
 });
 
+/** Each history then has the same indexes. */
+const fromIndex1 = { bootstrapFromClock: false };
+
 test('an index that two histories have is refused, even among the calls before the first backup', async () => {
-  const world = await World.start();
+  const world = await World.start(fromIndex1);
   for (let price = 1; price <= 20; price++) await world.call('put', 'old', price);
   await world.sync();
   await world.replace();
@@ -141,7 +144,7 @@ test('an index that two histories have is refused, even among the calls before t
 });
 
 test('the calls of a history without a backup can be selected by index', async () => {
-  const world = await World.start();
+  const world = await World.start(fromIndex1);
   for (let price = 1; price <= 10; price++) await world.call('put', 'old', price);
   const [since, until] = [await world.call('put', 'old', 11), await world.call('put', 'old', 12)];
   await world.call('put', 'old', 13);
@@ -153,7 +156,7 @@ test('the calls of a history without a backup can be selected by index', async (
 });
 
 test('an index beyond the end may be in a history that is accepted during the read', async () => {
-  const world = await archivedWorld();
+  const world = await archivedWorld(fromIndex1);
   const feed = readChanges(world.directory, { until: 40 });
   await feed.next();
   await world.replace();

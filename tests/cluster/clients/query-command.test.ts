@@ -116,7 +116,7 @@ it('queries the objects of startNode', async () => {
   const run = await started(defineObjects({ ...plain, initial: {} })());
   expect(await run('query echo key 1')).toEqual(printed('[ 1 ]'));
   expect(await run('query $keys {"limit":10}')).toEqual(printed('{ keys: [] }'));
-  expect(await run('query $keys --consistency at-least=1000 --timeout 50ms')).toEqual(failed(1, ''));
+  expect(await run('query $keys --consistency at-least=9000000000000000 --timeout 50ms')).toEqual(failed(1, ''));
   expect(await run('get a')).toEqual(failed(2, 'raft-client query'));
 });
 

@@ -1,8 +1,10 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { defineStateMachine } from '../../src/index.js';
 import type { NodeId } from '../../src/index.js';
-import { clusterKinds } from './support/cluster.js';
+import { clusterKinds, testCluster as defaultCluster } from './support/cluster.js';
 import type { TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
+import { recorder } from './support/recorder.js';
 import { tappedStorage } from './support/tapped-storage.js';
 
 let cluster: TestCluster;
@@ -10,6 +12,27 @@ afterEach(() => cluster.end());
 
 const epochMs = 1.8e12;
 const clockIndex = epochMs * 1000;
+
+const counter = defineStateMachine({ initial: { count: 0 }, commands: {}, queries: {} });
+
+test.each([
+  ['a definition', counter, {}, true],
+  ['a definition with isNew', counter, { isNew: true }, false],
+  ['a definition with a groupId', counter, { groupId: 'g' }, false],
+  ['a definition without snapshots', counter, { snapshotThresholdEntries: 0, snapshotThresholdBytes: 0 }, false],
+  ['a handwritten state machine', recorder, {}, false],
+])('the default for %s', async (_, create, options, isFromClock) => {
+  cluster = defaultCluster({
+    options: (_id, clock) => ({
+      ...options,
+      bootstrapFromClock: undefined,
+      stateMachine: create() as never,
+      clock: { ...clock, wallNow: () => epochMs },
+    }),
+  });
+  const { node } = await cluster.elect();
+  expect(node.status().lastIndex >= clockIndex).toBe(isFromClock);
+});
 
 describe.each(clusterKinds)('with $name', ({ isVersioned, testCluster }) => {
   /** The members' clocks differ by a second each. */

@@ -126,8 +126,8 @@ describe.each([
     expect(reports()).toEqual(between1And3);
   });
 
-  test('with bootstrapFromClock, reports only values that the first snapshot does not replace', async () => {
-    create(different, { bootstrapFromClock: true });
+  test('by default, reports only values that the first snapshot does not replace', async () => {
+    create(different, { bootstrapFromClock: undefined });
     await start('1', '2', '3');
     await sell();
     expect({ free: await free('new'), reports: reports() }).toEqual(afterSnapshot);

@@ -17,6 +17,8 @@ type Counter = ReturnType<typeof counter>;
 const optionsFor = (stateMachine: Counter = counter()) => ({
   id: '1',
   bootstrap: { 1: 'a' },
+  // A first snapshot would replace the state of a used machine.
+  bootstrapFromClock: false,
   // A standalone node elects itself without waiting for an election timeout.
   transport: (identity: { nodeId: string }) => Object.assign(memoryNetwork().transport(identity), { standalone: true }),
   storage: memoryStorage(),

@@ -522,7 +522,7 @@ describe('beyond the budget, a read', () => {
       };
       return { ...inner, restore: held };
     };
-    const { network, nodes } = await startCluster(create, 3, { retainedEntries: 0 });
+    const { network, nodes } = await startCluster(create, 3, { retainedEntries: 0, bootstrapFromClock: false });
     const [leader, follower] = nodes;
     const seen = await view(follower, 300, personal);
     network.isolate(follower.id);

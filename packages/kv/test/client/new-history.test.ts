@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { watch } from '../support/outcome.js';
 import { virtualCluster, type VirtualCluster } from '../support/virtual-cluster.js';
@@ -69,6 +70,15 @@ describe('a new cluster', () => {
     expect(call.value).toBe('ran');
   });
 
+  it('issues higher fencing tokens than its predecessor', async () => {
+    const cluster = await virtualCluster();
+    const nextToken = () => cluster.run(cluster.connect().client.withLock('l', ({ token }) => token));
+    await nextToken();
+    const before = await nextToken();
+    await cluster.restartEmpty({ bootstrapFromClock: undefined });
+    expect(await nextToken()).toBeGreaterThan(before);
+  });
+
   it('delays each lock for its own TTL, but for at least 10 s and at most a minute', async () => {
     const cluster = await clusterWithPredecessor();
     const { client } = cluster.connect();
@@ -117,5 +127,41 @@ describe('a new cluster', () => {
     const call = watch(client.withLock('l', () => 'ran'));
     await cluster.advance(500);
     expect([call.value, await cluster.leases()]).toEqual(['ran', []]);
+  });
+});
+
+describe('a restored cluster', () => {
+  /** The backup is taken before any lock is used, and no client of the old cluster reaches the new one. */
+  async function restoredCluster(): Promise<VirtualCluster> {
+    const cluster = await virtualCluster();
+    const backup = await cluster.backup();
+    await cluster.restartEmpty({ restoreFrom: () => Readable.from([backup]) });
+    return cluster;
+  }
+
+  it('delays each lock, semaphore, job and election for its own TTL, up to a minute', async () => {
+    const cluster = await restoredCluster();
+    const { client } = cluster.connect();
+    const started: string[] = [];
+    const job = (name: string) => () => void started.push(name);
+    watch(client.once('once', job('once'), { rememberMs: Infinity, ttlMs: 2000 }));
+    watch(client.withLock('semaphore', job('semaphore'), { ttlMs: 5000, permits: 3 }));
+    client.whileLeader('election', job('election'), { ttlMs });
+    watch(client.withLock('long', job('long'), { ttlMs: 3_600_000 }));
+    const counts: number[] = [];
+    for (const ms of [1000, 2000, 3000, 22_000, 3000, 27_000, 3000]) {
+      await cluster.advance(ms);
+      counts.push(new Set(started).size);
+    }
+    expect(counts).toEqual([0, 1, 2, 2, 3, 3, 4]);
+  });
+
+  it('ends the delay when an operator revokes the marker', async () => {
+    const cluster = await restoredCluster();
+    const { client } = cluster.connect();
+    const [marker] = await cluster.leases();
+    expect(await cluster.run(client.locks())).toMatchObject([{ name: '__recovery' }]);
+    await cluster.run(client.revokeLease(marker!.id));
+    expect(await cluster.run(client.tryWithLock('l', () => 'ran', { ttlMs }))).toMatchObject({ acquired: true });
   });
 });

@@ -1,4 +1,5 @@
-import { ChannelError, type Clock, type Connector, seededRandom, startNode } from '@raft/core';
+import { buffer } from 'node:stream/consumers';
+import { ChannelError, type Clock, type Connector, type RaftNodeOptions, seededRandom, startNode } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork, type MemoryNetwork } from '@raft/transport-memory';
@@ -27,6 +28,8 @@ export interface TestClient {
   setConnected(isConnected: boolean): void;
 }
 
+type Founding = Pick<RaftNodeOptions<never, never, never, never>, 'bootstrapFromClock' | 'restoreFrom'>;
+
 export interface VirtualCluster {
   readonly network: MemoryNetwork;
   /** Moves the wall clock of all nodes and clients. */
@@ -38,7 +41,8 @@ export interface VirtualCluster {
   leaderId(): string;
   leases(): Promise<LeaseInfo[]>;
   /** Replaces all nodes with empty ones, which starts a new history. */
-  restartEmpty(): Promise<void>;
+  restartEmpty(founding?: Founding): Promise<void>;
+  backup(): Promise<Uint8Array>;
 }
 
 const members = { 1: '1', 2: '2', 3: '3' };
@@ -69,7 +73,7 @@ export async function virtualCluster(
     throw new Error('the promise did not settle within a minute of virtual time');
   }
 
-  const start = () =>
+  const start = (founding?: Founding) =>
     run(
       Promise.all(
         Object.keys(members).map((id) =>
@@ -83,6 +87,9 @@ export async function virtualCluster(
             commandVersions: { ...commandVersions, latest: commandVersion, automatic },
             service: kvService,
             bootstrap: members,
+            // Tests name revisions, and need each history to reuse them.
+            bootstrapFromClock: false,
+            ...founding,
             heartbeatIntervalMs: 50,
             electionTimeoutMs: { min: 200, max: 300 },
           }),
@@ -151,9 +158,10 @@ export async function virtualCluster(
     connect,
     leaderId: () => nodes.map((node) => node.status()).find(({ role }) => role === 'leader')!.id,
     leases: () => run(listLeases()),
-    async restartEmpty() {
+    backup: () => run(buffer(nodes[0]!.backup())),
+    async restartEmpty(founding) {
       await stop();
-      nodes = await start();
+      nodes = await start(founding);
       await time.advance(600);
     },
   };

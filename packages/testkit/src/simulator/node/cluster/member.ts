@@ -225,6 +225,8 @@ export class NodeMember implements NodeVictim {
       transport,
       stateMachine: deployed?.forNode(stateMachine) ?? stateMachine,
       autoCheck: profile.autoCheck,
+      // The invariants follow the log from its first entry. The operator level covers a start from the clock.
+      bootstrapFromClock: false,
       // Without `isNew`, a sole founder would refuse to add voters. It never bootstraps again after losing its disk.
       ...(bootstrap === undefined ? {} : { bootstrap, isNew: Object.keys(bootstrap).length === 1 }),
       ...options,
