@@ -5,7 +5,6 @@ import { realTime } from '../../util/real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
 import { isError } from '../../util/realms.js';
-import type { RowLog } from '../machine/row-log.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
@@ -14,6 +13,9 @@ import type { Proposal } from './proposal.js';
  * a proposal then follows in a few milliseconds, and a service gains nothing from responding twice.
  */
 const MAX_SLOW_ENTRIES = 128;
+
+/** See `RowLog.withDetails`. */
+export type WithDetails = (result: unknown, unstored: Uint8Array) => unknown;
 
 /** Consecutive commands of a proposal that were appended at consecutive indexes. It shrinks as they are applied. */
 class LoggedRange {
@@ -70,10 +72,10 @@ export class LoggedProposals {
   #ranges: LoggedRange[] = [];
   #abandoned = 0;
   #appliedTerm: Term = 0;
-  readonly #rowLog: Pick<RowLog, 'withDetails'> | undefined;
+  readonly #withDetails: WithDetails;
 
-  constructor(rowLog?: Pick<RowLog, 'withDetails'>) {
-    this.#rowLog = rowLog;
+  constructor(withDetails: WithDetails = (result) => result) {
+    this.#withDetails = withDetails;
   }
 
   /** Records that the next `count` commands of the proposal were appended, starting at `index`. */
@@ -121,8 +123,7 @@ export class LoggedProposals {
         const { term, unstored } = entries[at] as Entry;
         // No log contains an entry without the entries before it, so one conflict decides the rest of the range.
         if (term !== range.term) range.fail(new ProposalDroppedError(range.index));
-        else if (unstored === undefined || this.#rowLog === undefined) range.settle(outcomes[at]);
-        else range.settle(this.#rowLog.withDetails(outcomes[at], unstored));
+        else range.settle(unstored === undefined ? outcomes[at] : this.#withDetails(outcomes[at], unstored));
       }
       if (range.count > 0) ranges[kept++] = range;
       if (entries.length <= MAX_SLOW_ENTRIES) range.proposal.reportProgress();
