@@ -26,7 +26,7 @@ const inLog: Record<RowSetup, RegExp[]> = {
 };
 
 /** Later releases store only the code of a rejection, with this message. */
-const withDetails = ['73de5d2c', 'f5570e83', '79b2cab8b'];
+const withDetails = new Set(['73de5d2c', 'f5570e83', '79b2cab8b']);
 const storedMessage = 'the command was rejected; this member has only the code of its error';
 
 /** Returns the snapshot and the entries after it as text. */
@@ -61,7 +61,7 @@ describe.each([...releasesWith('rows'), thisCheckout])('rows of %s', (source) =>
       RegExp(`versioned snapshot, format 2",\\d,\\d+,"${setup === 'embedded' ? 'json' : setup}"`),
     );
     for (const pattern of [...inEveryLog, ...inLog[setup]]) expect(log).toMatch(pattern);
-    const hasDetails = withDetails.includes(source);
+    const hasDetails = withDetails.has(source);
     const message = hasDetails ? 'the note is locked' : storedMessage;
     expect(log).toContain(`{"error":"${message}","code":"LOCKED"${hasDetails ? ',"fields":' : '}'}`);
 
