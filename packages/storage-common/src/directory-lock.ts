@@ -153,7 +153,7 @@ function flockWithFfi(directory: string, fd: number): boolean {
       flock: { arguments: ['int32', 'int32'], return: 'int32' },
       __errno_location: { return: 'pointer' },
     });
-    const errnoAddress = libc.functions.__errno_location();
+    const errnoAddress = libc.functions['__errno_location']();
     // LOCK_EX | LOCK_NB
     if (libc.functions.flock(fd, 2 | 4) === 0) return true;
     errno = ffi.getInt32(errnoAddress);
