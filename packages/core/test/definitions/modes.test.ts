@@ -207,7 +207,12 @@ test('a definition without a version lists $rows as a command, so that a release
     .storage.appends.flatMap(({ entries }) => entries)
     .filter(({ type }) => type === EntryType.configuration);
   const { commandNames } = JSON.parse(new TextDecoder().decode(configurations.at(-1)!.data));
-  expect(JSON.parse(commandNames['1'])).toEqual(['$rows', '$rows:0:values', 'add']);
+  expect(JSON.parse(commandNames['1'])).toEqual([
+    expect.stringMatching(/^\$parameters:/),
+    '$rows',
+    '$rows:0:values',
+    'add',
+  ]);
 });
 
 /** Appends entries to the log of a stopped sole voter, as another release would have. */

@@ -1,7 +1,7 @@
 import { afterEach, expect, expectTypeOf, test, vi } from 'vitest';
-import { defineStateMachine } from '../../src/index.js';
+import { defineObjects, defineStateMachine, structuredCodec } from '../../src/index.js';
 import type { NodeId, RaftError } from '../../src/index.js';
-import { withTraits } from '../../src/internal.js';
+import { traitsOf, withTraits } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
 import type { Options, TestCluster } from './support/cluster.js';
 
@@ -68,6 +68,72 @@ test('rejects it in a new cluster with mixed versions, and in a session', async 
   const opening = cluster.member('2').node.openSession();
   await cluster.clock.advance(100);
   expect(await outcomeOf((await opening).propose(['reset'] as never))).toMatch(lackedBy('node 3'));
+});
+
+type Post = (state: unknown[], ...args: unknown[]) => unknown;
+const posting = (post: Post, own: object = {}) =>
+  defineStateMachine({ initial: [] as unknown[], commands: { post }, queries: {}, ...own });
+const first = (command: Post) => posting(command, { version: 1, codec: structuredCodec() });
+const running = (factory: () => unknown): Partial<Options> => ({ stateMachine: factory() as never });
+const post = (id: NodeId, ...args: unknown[]): Promise<string> =>
+  outcomeOf(cluster.member(id).node.propose(['post', ...args] as never));
+const oneParameter: Post = (state, text) => state.push(text);
+const twoParameters: Post = (state, text, isPrivate) => state.push([text, isPrivate]);
+const lacksArgument = (position: number, nodes: string): RegExp =>
+  new RegExp(`^RAFT_COMMAND_VERSION: .* post: it has no parameter for argument ${position} on ${nodes};`);
+
+test('rejects a new argument through any member and in a session, until every member declares it', async () => {
+  await start(() => running(first(oneParameter)));
+  expect(await post('1', 'text', 'surplus')).toBe('done');
+  await deploy(['3'], () => running(first(twoParameters)));
+  for (const id of ['1', '3']) expect(await post(id, 'text', true)).toMatch(lacksArgument(2, 'nodes 1, 2'));
+  const opening = cluster.member('3').node.openSession();
+  await cluster.clock.advance(100);
+  const inSession = (await opening).propose(['post', 'text', true] as never);
+  expect(await outcomeOf(inSession)).toMatch(lacksArgument(2, 'nodes 1, 2'));
+  expect([await post('3', 'text'), await post('3', 'text', undefined)]).toEqual(['done', 'done']);
+  await deploy(['1', '2'], () => running(first(twoParameters)));
+  expect(await post('3', 'text', true)).toBe('done');
+  expect(errors()).toEqual([]);
+});
+
+const withDefault: Post = (state, text, isPrivate = false) => state.push([text, isPrivate]);
+const withRest: Post = (state, text, ...more) => state.push([text, ...more]);
+const withArguments: Post = function (state) {
+  return state.push([...arguments].slice(1));
+};
+const second = (previous: Post, next: Post) =>
+  posting(next, { version: 2, codec: structuredCodec(), previous: first(previous) });
+
+test.each([
+  ['a new parameter with a default', posting(oneParameter), posting(withDefault), false],
+  ['a new rest parameter', posting(oneParameter), posting(withRest), false],
+  ['a removed parameter', posting(twoParameters), posting(oneParameter), false],
+  ['a parameter of the next version', first(oneParameter), second(oneParameter, twoParameters), false],
+  ['a parameter that only the next version lacks', first(twoParameters), second(twoParameters, oneParameter), true],
+  ['a parameter that gets a default', posting(twoParameters), posting(withDefault), true],
+  ['an old rest parameter', posting(withRest), posting(twoParameters), true],
+  ['an old use of arguments', posting(withArguments), posting(twoParameters), true],
+  ['an old bound function', posting(withDefault.bind(undefined)), posting(twoParameters), true],
+])('during a deploy, checks the argument for %s', async (_, old, next, isAccepted) => {
+  await start((id) => running(id === '3' ? next : old));
+  expect(await post('3', 'text', true)).toMatch(isAccepted ? 'done' : lacksArgument(2, 'nodes? .*'));
+});
+
+test("counts an object's key as an argument", async () => {
+  const objects = (command: Post) =>
+    defineObjects({ initial: [] as unknown[], commands: { post: command }, queries: {} });
+  await start((id) => running(objects(id === '3' ? twoParameters : oneParameter)));
+  expect(await post('3', 'key', 'text')).toBe('done');
+  expect(await post('3', 'key', 'text', true)).toMatch(lacksArgument(3, 'nodes 1, 2'));
+});
+
+test('a member that records no parameters blocks no argument', async () => {
+  const { stateMachine } = running(posting(oneParameter));
+  const traits = traitsOf(stateMachine!);
+  withTraits(stateMachine!, { ...traits, commandNames: { ...traits.commandNames!, maxArguments: undefined } });
+  await start((id) => (id === '2' ? { stateMachine: stateMachine! } : running(posting(twoParameters))));
+  expect(await post('3', 'text', true)).toBe('done');
 });
 
 test('can roll back until the command is used, even after every member has had it', async () => {
@@ -153,7 +219,12 @@ test('defineStateMachine takes commandVersions', async () => {
       },
     },
   });
-  await start((id) => (id === '3' ? before() : { stateMachine: machine() as never }));
+  const old = defineStateMachine({
+    initial: { total: 0 },
+    commands: { add: (state, amount: number) => (state.total += amount) },
+    queries: {},
+  });
+  await start((id) => running(id === '3' ? old : machine));
   const { node } = cluster.member('1');
   expect(await outcomeOf(node.propose(['add', 1] as never))).toBe('done');
   expect(await outcomeOf(node.propose(['add', 1, 2] as never))).toMatch(/node 3 supports only version 0/);

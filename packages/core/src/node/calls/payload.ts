@@ -8,6 +8,8 @@ export interface Payload {
   readonly versions?: readonly number[] | undefined;
   /** The name of each command, which every member must know. Undefined if none has a name. */
   readonly names?: readonly (string | undefined)[] | undefined;
+  /** The number of arguments of each command that has a name. */
+  readonly argumentCounts?: readonly (number | undefined)[] | undefined;
   /** The errors of the commands that cannot be proposed, by position. Their `data` is a placeholder. */
   readonly invalid?: ReadonlyMap<number, unknown> | undefined;
 }

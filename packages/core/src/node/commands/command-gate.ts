@@ -4,6 +4,7 @@ import { EntryType } from '../../types.js';
 import type { Configuration, LogIndex, NodeId, Term } from '../../types.js';
 import { coveringVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
 import { blockedCommands, commandBlockedError } from './command-names.js';
+import type { Blocked } from './command-names.js';
 import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';
 import type { ProposalQueue } from './proposal-queue.js';
 import type { Payload } from '../calls/payload.js';
@@ -51,7 +52,7 @@ function laneOf({ ordered, names, type }: Proposal): Lane {
 const none: readonly Proposal[] = [];
 
 /**
- * Keeps a command out of the log unless every member supports its version and its name.
+ * Keeps a command out of the log unless every member supports its version, its name and its arguments.
  *
  * Just after a start or an election, a member that seems to lack a command may only be late to report it, so the command
  * waits briefly. Other lanes pass it. Its own lane cannot, so the command is rejected sooner if it delays that lane.
@@ -68,8 +69,8 @@ export class CommandGate {
   /** The highest command version among the queued proposals that have not passed yet. */
   #uncheckedVersion = 0;
   #hasUncheckedNames = false;
-  /** The commands that some member lacks, cached per configuration. */
-  #blocked: { readonly configuration: Configuration; readonly members: ReadonlyMap<string, NodeId[]> } | undefined;
+  /** The commands that some member lacks or takes fewer arguments for, cached per configuration. */
+  #blocked: { readonly configuration: Configuration; readonly commands: ReadonlyMap<string, Blocked> } | undefined;
   #reportWait: { readonly term: Term; readonly since: number } | undefined;
   #switchWait: { readonly term: Term; readonly inUse: number; readonly until: number } | undefined;
 
@@ -136,18 +137,14 @@ export class CommandGate {
   /** Returns a function that is valid for one step, and asks the Raft core once per version and name. */
   #verdicts(raft: Raft, now: number): (proposal: Proposal, position: number) => Verdict {
     const known = new Map<number | string, Verdict>();
-    const lookUp = (need: number | string | undefined): Verdict => {
-      if (need === undefined) return 'allowed';
-      if (!known.has(need))
-        known.set(
-          need,
-          typeof need === 'number' ? this.#checkVersion(need, raft, now) : this.#checkName(need, raft, now),
-        );
-      return known.get(need)!;
-    };
-    return ({ versions, names }, position) => {
-      const verdict = lookUp(versions?.[position]);
-      return verdict === 'allowed' ? lookUp(names?.[position]) : verdict;
+    return ({ versions, names, argumentCounts }, position) => {
+      const [version, name, count = 0] = [versions?.[position], names?.[position], argumentCounts?.[position]];
+      const verdict =
+        version === undefined
+          ? 'allowed'
+          : known.getOrInsertComputed(version, () => this.#checkVersion(version, raft, now));
+      if (verdict !== 'allowed' || name === undefined) return verdict;
+      return known.getOrInsertComputed(`${count}:${name}`, () => this.#checkName(name, count, raft, now));
     };
   }
 
@@ -177,17 +174,17 @@ export class CommandGate {
     return true;
   }
 
-  #checkName(name: string, raft: Raft, now: number): Verdict {
+  #checkName(name: string, argumentCount: number, raft: Raft, now: number): Verdict {
     if (raft.awaitsCommandNames(false, now)) return 'pending';
-    const members = this.#blockedNames(raft).get(name);
-    if (members === undefined) return 'allowed';
-    return { mayChange: raft.awaitsCommandNames(true, now), error: () => commandBlockedError(name, members) };
+    const blocked = this.#blockedNames(raft).get(name);
+    if (blocked === undefined || argumentCount <= blocked.maxArguments) return 'allowed';
+    return { mayChange: raft.awaitsCommandNames(true, now), error: () => commandBlockedError(name, blocked) };
   }
 
-  #blockedNames({ configuration }: Raft): ReadonlyMap<string, NodeId[]> {
+  #blockedNames({ configuration }: Raft): ReadonlyMap<string, Blocked> {
     const { self, commandNames } = this.#options;
     if (this.#blocked?.configuration !== configuration)
-      this.#blocked = { configuration, members: blockedCommands(configuration, self, commandNames) };
-    return this.#blocked.members;
+      this.#blocked = { configuration, commands: blockedCommands(configuration, self, commandNames) };
+    return this.#blocked.commands;
   }
 }
