@@ -58,7 +58,7 @@ test('a custom state machine is operated with raft-client and the monitor', { ti
 
   expect(await (await get('4', '/')).text()).toMatch(/<html/i);
   expect((await get('4', '/healthz')).status).toBe(200);
-  expect(await (await get('4', '/metrics')).text()).toMatch(/^raft_applied_index\S* \d{3}$/m);
+  expect(await (await get('4', '/metrics')).text()).toMatch(/^raft_applied_index\S* \d{16}$/m);
 
   await succeeds('check');
   // The transfer fails harmlessly if node 5 already leads.

@@ -57,6 +57,8 @@ async function start(
     storage,
     transport,
     stateMachine: new KvStateMachine(),
+    // An empty restart must reuse the indexes.
+    bootstrapFromClock: false,
     heartbeatIntervalMs: 20,
     electionTimeoutMs: joins ? { min: 1000, max: 2000 } : { min: 100, max: 150 },
     ...(joins ? {} : { bootstrap: Object.fromEntries(voters.map((each) => [each, each])) }),

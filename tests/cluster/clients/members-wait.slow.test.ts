@@ -25,6 +25,7 @@ async function startCluster() {
       transport: tcpTransport,
       storage: memoryStorage(),
       stateMachine,
+      bootstrapFromClock: false,
       service: (served) =>
         nodeService(served, { tokens: (given) => (given === token ? { name: 'reader', role: 'read' } : undefined) }),
       heartbeatIntervalMs: 50,

@@ -172,6 +172,7 @@ test('a state that cannot be serialized fails the snapshot, and the node reports
     id: '1',
     bootstrap: { 1: 'a' },
     stateMachine: clock(),
+    bootstrapFromClock: false,
     snapshotThresholdEntries: 4,
     storage: memoryStorage(),
     transport: memoryNetwork().transport,

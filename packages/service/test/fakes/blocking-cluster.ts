@@ -164,6 +164,8 @@ export async function blockingCluster(
       clock: loop,
       random: seededRandom(10 * seed + Number(id)),
       bootstrap: Object.fromEntries(ids.map((each) => [each, each])),
+      // A start from the clock would always elect the first node.
+      bootstrapFromClock: false,
       storage: memoryStorage(),
       transport: (identity) => loop.wrap(network.transport(identity)),
       stateMachine: (replicate ? (tableCounter(replicate, onCommand) as unknown as typeof machine) : machine)(),

@@ -69,6 +69,7 @@ export async function startShop({
     read: (id: string) => run(node(id).read(['fees', 'key'] as never)),
     differing: () => cluster.members.map((member) => member.node.status().lastCheck?.differing),
     async restart(id: string, disk: 'kept' | 'wiped' = 'kept') {
+      await run(cluster.member(id).node.stop());
       await (await cluster.recreate(id, options(id), disk === 'kept' ? undefined : storage())).node.start();
     },
   };
