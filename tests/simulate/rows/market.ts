@@ -52,7 +52,9 @@ function credit({ wallets }: Market, user: string, amount: number): number {
   const wallet = wallets.get(user) ?? wallets.set(user, { amount: 0, history: [], text: '' });
   wallet.amount += amount;
   if (wallet.history.push(amount) > 8) wallet.history.shift();
-  if (wallet.amount < 0) throw new Error(`${user} lacks ${-wallet.amount}`);
+  // The model compares the code, because members store nothing else of a rejection.
+  if (wallet.amount < 0)
+    throw Object.assign(new Error('insufficient funds'), { code: `${user} lacks ${-wallet.amount}` });
   return wallet.amount;
 }
 

@@ -44,7 +44,7 @@ const rejections: Readonly<Record<string, (typeof constraintSituations)[number]>
 
 interface Observations {
   runAt(term: Term, index: LogIndex): LeaderRun | undefined;
-  /** Only used for the text of an error that the library creates. */
+  /** Only used for the text of an error. */
   resultAt(index: LogIndex): unknown;
   saw(situation: (typeof modelSituations | typeof constraintSituations)[number] | 'unknownCommands'): void;
 }
@@ -117,9 +117,8 @@ export function createModel({ rowVersions }: Plan, { resultAt, runAt, saw }: Obs
       return result;
     } catch (error) {
       if (run !== undefined) saw('rejectionsLogged');
-      if (!(error instanceof Violated)) return new CommandRejectedError(error);
-      saw(rejections[error.code]!);
-      return refusal(index, error.code);
+      if (error instanceof Violated) saw(rejections[error.code]!);
+      return refusal(index, Object(error).code);
     }
   }
 

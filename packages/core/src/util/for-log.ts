@@ -1,3 +1,4 @@
+import { CommandRejectedError } from '../errors.js';
 import { framesOf, safeFrames } from './frames.js';
 import { isError } from './realms.js';
 import { attempt, codeOf } from './thrown.js';
@@ -21,7 +22,7 @@ export function withCause<Rejection extends Error>(rejection: Rejection, cause: 
 
 /**
  * Returns what a log, a trace or a job's record may have of an error. A rejection can quote a password anywhere, and so can an error
- * that wraps it. Either is replaced by an error that has only the rejection's code and the locations of its stack.
+ * that wraps it. Either is replaced by a rejection that has only the code of its cause and the locations of its stack.
  */
 export function forLog(error: unknown): unknown {
   const found = attempt(() => findRejection(error));
@@ -31,8 +32,9 @@ export function forLog(error: unknown): unknown {
   // Only the leader has the stack of the thrown value.
   const stacks = [found.thrown, error].map((each) => attempt(() => safeFrames(framesOf(each as Error), '')) ?? []);
   const frames = stacks.find(({ length }) => length > 0) ?? [];
-  const stack = [`Error: ${message}`, ...frames].join('\n    at ');
-  return Object.assign(new Error(message), { stack }, code !== undefined && { code });
+  const cause = Object.assign(new Error(message), { stack: `Error: ${message}` }, code !== undefined && { code });
+  const stack = [`CommandRejectedError: ${message}`, ...frames].join('\n    at ');
+  return Object.assign(new CommandRejectedError(cause), { stack });
 }
 
 /** Searches the data properties of errors, arrays and plain objects, such as `cause`, `errors` and `outcomes`. */

@@ -17,7 +17,7 @@ test.each([
 test("a job's record and its log line have only the code of a rejection", () => {
   const rejection = new CommandRejectedError(Object.assign(new Error('unknown token hunter2'), { code: 'TOKEN' }));
   const summary =
-    'Error: a command was rejected with the code TOKEN; its message is not logged, because it may quote a secret';
+    'CommandRejectedError: a command was rejected with the code TOKEN; its message is not logged, because it may quote a secret';
   const lines: string[] = [];
   for (const error of [rejection, new Error(`sync failed: ${rejection.message}`, { cause: rejection })]) {
     expect(errorText(error)).toBe(summary);

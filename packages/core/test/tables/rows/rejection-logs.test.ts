@@ -31,7 +31,8 @@ async function start(release = rows()) {
 }
 
 const withLocation = {
-  code: 'TOKEN',
+  code: 'RAFT_COMMAND_REJECTED',
+  cause: { code: 'TOKEN' },
   stack: expect.stringMatching(/^[^\n]*\n +at [^\n]*rejection-logs\.test\.ts:1\d:/),
 };
 
