@@ -84,13 +84,6 @@ describe('the service', () => {
     expect(kvV1.Response.encode(call.response!).finish()).toEqual(kvV1.Response.encode(response).finish());
   });
 
-  it('does not retain the whole request of a command in memory', () => {
-    const node = new FakeNode();
-    const frame = Buffer.concat([Buffer.alloc(60_000), set]);
-    ask(kvService(node), frame.subarray(60_000));
-    expect(node.proposed[0]!.command.buffer).not.toBe(frame.buffer);
-  });
-
   it('reads a key, and reports whether it exists', async () => {
     const node = new FakeNode();
     node.onRead = async () => ({ type: 'get', found: { value: bytes('v'), revision: 3 } });

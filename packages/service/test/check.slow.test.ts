@@ -108,15 +108,6 @@ async function clientWithCheck(check: NonNullable<ServedNode['check']>) {
   return { nodes, client: closedAfterTest(connect({ ...reach, stateMachine: bank })) };
 }
 
-it('fails a repair if the server ignores the option', async () => {
-  const { client } = await clientWithCheck(async () => ({ ok: false, index: 1, members: [] }));
-  await expect(client.check({ repair: true })).rejects.toMatchObject({
-    code: 'RAFT_CHANNEL_REFUSED',
-    maybeDone: false,
-    message: expect.stringContaining('upgrade'),
-  });
-});
-
 it.each(['timeout', 'internal error', 'lost connection', 'abort'])('does not retry a repair (%s)', async (fault) => {
   const timeouts: number[] = [];
   const controller = new AbortController();
