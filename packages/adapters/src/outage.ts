@@ -21,8 +21,7 @@ export function callUnlessDown(kv: object): Call {
   const dispatcher = clientParts.get(kv)?.dispatcher;
   // A wrapper or a test double has no servers to ask, so its own timeout applies.
   if (dispatcher === undefined) return (send) => send({});
-  const detector = detectors.get(kv) ?? new OutageDetector(kv as KvClient, dispatcher);
-  detectors.set(kv, detector);
+  const detector = detectors.getOrInsertComputed(kv, () => new OutageDetector(kv as KvClient, dispatcher));
   return (send) => detector.call(send);
 }
 

@@ -29,8 +29,7 @@ export function createTopology(): Topology {
 
   return {
     cutOneWay(from, to) {
-      const targets = cuts.get(from) ?? new Set();
-      cuts.set(from, targets.add(to));
+      cuts.getOrInsertComputed(from, () => new Set()).add(to);
     },
     healPair(a, b) {
       cuts.get(a)?.delete(b);

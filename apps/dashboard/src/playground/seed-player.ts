@@ -152,9 +152,7 @@ class Recorder implements Spectator {
   #envelopeOf(flight: Flight): Envelope {
     // The core simulator does not batch, so each flight carries exactly one message.
     const message = flight.messages[0] as Envelope['message'];
-    const envelope = this.#envelopes.get(flight) ?? { id: ++this.#sent, message, kind: kindOf(message) };
-    this.#envelopes.set(flight, envelope);
-    return envelope;
+    return this.#envelopes.getOrInsertComputed(flight, () => ({ id: ++this.#sent, message, kind: kindOf(message) }));
   }
 }
 

@@ -177,16 +177,9 @@ function rangesOf(backups: readonly Backup[], stretches: readonly Stretch[]): Ra
       ({ from, history, until }) => history === backup.history && from <= backup.index && backup.index <= until.index,
     );
     // Without the entries around it, a backup is a range with one point.
-    const range = ranges.get(stretch ?? backup);
-    if (range !== undefined) range.backups.push(backup);
-    else {
-      const { index, time } = stretch?.until ?? backup;
-      ranges.set(stretch ?? backup, {
-        backups: [backup],
-        until: { index, time },
-        isOpen: stretch === stretches.at(-1),
-      });
-    }
+    const { index, time } = stretch?.until ?? backup;
+    const empty = { backups: [], until: { index, time }, isOpen: stretch === stretches.at(-1) };
+    ranges.getOrInsert(stretch ?? backup, empty).backups.push(backup);
   }
   return [...ranges.values()];
 }

@@ -111,8 +111,7 @@ export function startCron(kv: KvClient, { name, job, options, graceMs, ...defini
   const schedule = definition.schedule(timezone);
   const request = locks.prepare(cronPrefix + name, job, { ttlMs: options.ttlMs });
 
-  const scheduler = schedulers.get(kv) ?? new CronScheduler(dispatcher, locks);
-  schedulers.set(kv, scheduler);
+  const scheduler = schedulers.getOrInsertComputed(kv, () => new CronScheduler(dispatcher, locks));
   if (scheduler.size >= maxJobs) {
     throw new InvalidArgumentError(
       `cannot register cron job "${name}": the limit is ${maxJobs} jobs per instance; let one job serve many customers`,

@@ -95,8 +95,7 @@ export class ChangeScan {
     if (keys !== undefined) return { byText: this.#byKey, texts: keys };
     if (select !== undefined && 'key' in select) return { byText: this.#byKey, texts: [toBinary(select.key)] };
     const text = select === undefined ? '' : toBinary(select.prefix);
-    const byText: WatchesByText = this.#byPrefix.get(text.length) ?? new Map();
-    this.#byPrefix.set(text.length, byText);
+    const byText = this.#byPrefix.getOrInsertComputed(text.length, () => new Map());
     return { byText, texts: [text] };
   }
 

@@ -32,11 +32,9 @@ export class GapCheck {
     const isKey = select !== undefined && 'key' in select;
     const prefix = isKey ? select.key : (select?.prefix ?? new Uint8Array(0));
     const name = `${oldest} ${isKey} ${toBinary(prefix)}`;
-    let running = this.#running.get(name);
-    if (running === undefined) {
-      running = this.#latestChange(prefix, isKey, oldest).finally(() => this.#running.delete(name));
-      this.#running.set(name, running);
-    }
+    const running = this.#running.getOrInsertComputed(name, () =>
+      this.#latestChange(prefix, isKey, oldest).finally(() => this.#running.delete(name)),
+    );
     return (await running) < from;
   }
 

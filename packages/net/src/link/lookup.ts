@@ -82,11 +82,9 @@ export class HostLookup {
 
   /** Asks only the system resolver. Concurrent requests for the same name share one lookup. */
   findUncached(name: string): Promise<Addresses> {
-    const present = this.#inFlight.get(name);
-    if (present !== undefined) return present;
-    const result = this.#lookUp(name).finally(() => this.#inFlight.delete(name));
-    this.#inFlight.set(name, result);
-    return result;
+    return this.#inFlight.getOrInsertComputed(name, () =>
+      this.#lookUp(name).finally(() => this.#inFlight.delete(name)),
+    );
   }
 
   async #lookUp(name: string): Promise<Addresses> {

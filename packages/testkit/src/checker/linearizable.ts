@@ -219,23 +219,14 @@ export interface Anomaly {
  * result is inconclusive.
  */
 export function checkLinearizable(history: readonly Operation[]): Anomaly[] {
-  return [...byKey(history.filter(({ outcome }) => outcome !== 'fail'))].flatMap(([key, operations]) => {
+  const possible = history.filter(({ outcome }) => outcome !== 'fail');
+  return [...Map.groupBy(possible, ({ key }) => key)].flatMap(([key, operations]) => {
     const some = findUnexplained(operations);
     if (some === undefined) return [];
     const counterexample = shorten(some);
     const lines = counterexample.map((operation) => `  ${describeOperation(operation)}`);
     return [{ key, counterexample, report: `no valid order exists for these calls on ${key}:\n${lines.join('\n')}` }];
   });
-}
-
-function byKey(history: readonly Operation[]): Map<string, Operation[]> {
-  const keys = new Map<string, Operation[]>();
-  for (const operation of history) {
-    const operations = keys.get(operation.key);
-    if (operations === undefined) keys.set(operation.key, [operation]);
-    else operations.push(operation);
-  }
-  return keys;
 }
 
 /** Returns calls that are not linearizable: the history up to the first contradiction. */

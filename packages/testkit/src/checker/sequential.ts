@@ -52,13 +52,8 @@ export function checkSequential(history: readonly PlacedOperation[], writes: rea
 
 /** Groups the writes by key, each group in log order. */
 export function writesByKey(writes: readonly Write[]): Map<string, Write[]> {
-  const keys = new Map<string, Write[]>();
-  for (const write of writes.toSorted((a, b) => a.index - b.index)) {
-    const onKey = keys.get(write.key);
-    if (onKey === undefined) keys.set(write.key, [write]);
-    else onKey.push(write);
-  }
-  return keys;
+  const inLogOrder = writes.toSorted((a, b) => a.index - b.index);
+  return Map.groupBy(inLogOrder, ({ key }) => key);
 }
 
 /** The lowest log index, not below `from`, at which the key had the value that was read. */

@@ -57,8 +57,7 @@ export class StateReaders {
 }
 
 async function drive(steps: Slices<void>, { clock, maxBlockMs }: MachineHost): Promise<void> {
-  const reads = readsByClock.get(clock) ?? { count: 0 };
-  readsByClock.set(clock, reads);
+  const reads = readsByClock.getOrInsert(clock, { count: 0 });
   reads.count++;
   for (let until = clock.now() + MIN_SLICE_MS; steps.next().done !== true;) {
     const yieldedAt = clock.now();

@@ -70,13 +70,11 @@ interface ProcessPools {
 const poolsByTransport = new WeakMap<Transport, ProcessPools>();
 
 function poolsOf(transport: Transport): ProcessPools {
-  const pool = poolsByTransport.get(transport) ?? {
+  return poolsByTransport.getOrInsertComputed(transport, () => ({
     elections: new SlotPool(MAX_CAMPAIGNS, MAX_AWAKE),
     probes: new SlotPool(MAX_PROBES, MAX_PROBES),
     successors: { count: 0, until: Number.NEGATIVE_INFINITY },
-  };
-  poolsByTransport.set(transport, pool);
-  return pool;
+  }));
 }
 
 type State = 'idle' | 'waiting' | 'granted' | 'campaigning' | 'awake';

@@ -80,17 +80,13 @@ export class Views {
   }
 
   #entry(entry: Entry): EntryView {
-    const view = this.#entries.get(entry) ?? viewEntry(entry);
-    this.#entries.set(entry, view);
-    return view;
+    return this.#entries.getOrInsertComputed(entry, viewEntry);
   }
 
   #envelopesOf(flight: Flight): ClusterView['messages'] {
-    const envelopes =
-      this.#envelopes.get(flight) ??
-      flight.messages.map((message) => ({ id: ++this.#sent, message, kind: kindOf(message) }));
-    this.#envelopes.set(flight, envelopes);
-    return envelopes;
+    return this.#envelopes.getOrInsertComputed(flight, () =>
+      flight.messages.map((message) => ({ id: ++this.#sent, message, kind: kindOf(message) })),
+    );
   }
 }
 

@@ -113,8 +113,7 @@ export class Ledger {
 
   /** Each voter grants one vote per term, also across restarts. */
   vote(term: Term, voter: NodeId, storeId: string, candidate: NodeId): void {
-    const votes = this.#votes.get(term) ?? new Map<string, NodeId>();
-    this.#votes.set(term, votes);
+    const votes = this.#votes.getOrInsertComputed(term, () => new Map());
     const key = `${voter}@${storeId}`;
     const before = votes.get(key);
     must(

@@ -11,10 +11,8 @@ const budgets = new WeakMap<Clock, WeakMap<object, CheckBudget>>();
 
 /** The groups of one member share a transport. */
 export function budgetOf(clock: Clock, transport: object): CheckBudget {
-  const byTransport = budgets.get(clock) ?? new WeakMap<object, CheckBudget>();
-  const budget = byTransport.get(transport) ?? new CheckBudget(clock);
-  budgets.set(clock, byTransport.set(transport, budget));
-  return budget;
+  const byTransport = budgets.getOrInsertComputed(clock, () => new WeakMap());
+  return byTransport.getOrInsertComputed(transport, () => new CheckBudget(clock));
 }
 
 /**

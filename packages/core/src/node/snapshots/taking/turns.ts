@@ -63,7 +63,5 @@ export class SnapshotTurns {
 const byMember = new WeakMap<object, SnapshotTurns>();
 
 export function turnsOf(clock: Clock, member: object): SnapshotTurns {
-  const turns = byMember.get(member) ?? new SnapshotTurns(clock);
-  byMember.set(member, turns);
-  return turns;
+  return byMember.getOrInsertComputed(member, () => new SnapshotTurns(clock));
 }

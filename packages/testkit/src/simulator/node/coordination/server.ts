@@ -28,9 +28,7 @@ export class SimulatedServer {
   }
 
   static of(node: SimulatedNode, scene: CoordinationScene): SimulatedServer {
-    const server = servers.get(node) ?? new SimulatedServer(node, scene);
-    servers.set(node, server);
-    return server;
+    return servers.getOrInsertComputed(node, () => new SimulatedServer(node, scene));
   }
 
   /** Starts a request, and returns a function that cancels it. */
