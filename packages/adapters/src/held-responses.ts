@@ -17,8 +17,7 @@ export class HeldResponses {
   /** Returns a function to call when the write has succeeded or failed. */
   startWrite(owner: SessionRequest | string | undefined): () => void {
     if (typeof owner === 'object' && owner?.res && !canCork(owner)) noteStored(owner, owner.session);
-    let resolve!: () => void;
-    const write = new Promise<void>((settle) => (resolve = settle));
+    const { promise: write, resolve } = Promise.withResolvers<void>();
     this.#writes.set(owner, write);
     return () => {
       if (this.#writes.get(owner) === write) this.#writes.delete(owner);

@@ -17,8 +17,7 @@ export async function lease(
 ): Promise<Result> {
   if (request.action === 'revoke') return revoke(request.id, client, options, note);
   const { encoding } = options;
-  const leases: LeaseInfo[] = [];
-  for await (const one of client.leases()) leases.push(one);
+  const leases = await Array.fromAsync(client.leases());
   const lines = table([['ID', 'TTL', 'KEYS', 'LOCK', 'OWNER', 'AGE'], ...leases.map((one) => leaseRow(one, encoding))]);
   return result(options, `${lines.join('\n')}\n`, { leases: leases.map((one) => leaseJson(one, encoding)) });
 }

@@ -10,7 +10,6 @@ const maxBytes = 2 ** 21;
  */
 export async function readValue(source: ValueSource): Promise<Uint8Array> {
   if ('bytes' in source) return source.bytes;
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of chunksOf(source.file, `--value-file ${source.file}`, { maxBytes })) chunks.push(chunk);
+  const chunks = await Array.fromAsync(chunksOf(source.file, `--value-file ${source.file}`, { maxBytes }));
   return Buffer.concat(chunks);
 }

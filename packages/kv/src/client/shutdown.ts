@@ -50,8 +50,7 @@ export class Shutdown {
 
   /** Makes {@link drain} wait until the returned function is called. */
   startJob(): () => void {
-    let resolve!: () => void;
-    const job = new Promise<void>((ended) => (resolve = ended));
+    const { promise: job, resolve } = Promise.withResolvers<void>();
     this.#jobs.add(job);
     return () => {
       this.#jobs.delete(job);

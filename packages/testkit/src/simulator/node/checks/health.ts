@@ -89,11 +89,8 @@ export class HealthChecks {
   #isCatchingUp({ peers }: NodeStatus, through: LogIndex): boolean {
     const now = this.#process.now();
     for (const { id, matchIndex, state } of peers) {
-      const peer = this.#peers.getOrInsert(id, {
-        matchIndex,
-        advancedAt: now,
-        neededSnapshotAt: Number.NEGATIVE_INFINITY,
-      });
+      const peer = this.#peers.get(id) ?? { matchIndex, advancedAt: now, neededSnapshotAt: Number.NEGATIVE_INFINITY };
+      this.#peers.set(id, peer);
       if (matchIndex > peer.matchIndex) peer.advancedAt = now;
       if (state === 'snapshot') peer.neededSnapshotAt = now;
     }
