@@ -7,7 +7,7 @@ import { DurabilityRecorder } from './append/durability-recorder.js';
 import { WriteQueue } from './append/write-queue.js';
 import { Writer } from './append/writer.js';
 import { SpaceReclaimer } from './compact/space-reclaimer.js';
-import { Space } from './disk/space.js';
+import { Space, type SpaceOptions } from './disk/space.js';
 import type { SuperblockFile } from './disk/superblock-file.js';
 import { storageError, withContext } from './errors.js';
 import { saltOf } from './format/records.js';
@@ -16,10 +16,7 @@ import { requiredFiles } from './leveldb/required-files.js';
 import type { Group } from './log/group.js';
 import type { DatabaseContent } from './start/database-content.js';
 
-export interface DatabaseOptions {
-  readonly directory: string;
-  readonly reserveBytes: number;
-  readonly freeBytes?: (() => Promise<number>) | undefined;
+export interface DatabaseOptions extends SpaceOptions {
   readonly logger: Logger;
 }
 
