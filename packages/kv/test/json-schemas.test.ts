@@ -81,11 +81,11 @@ describe.each<{ name: string } & Record<'user' | 'job' | 'price' | 'converted' |
     expect(await stored()).toEqual(value);
   });
 
-  it('refuses to fill in a default, but stores a generated one that an update has seen', async () => {
+  it('refuses to fill in a default, but stores one that an update has seen', async () => {
     const { store, stored } = await open(job, {});
     await expect(store.set('k', { tries: 0 })).rejects.toThrow('would fill in "id"; write its value');
     const { value } = await store.update('k', (old) => old);
-    expect([await stored(), (await store.get('k'))?.value]).toEqual([{ id: value.id }, value]);
+    expect([await stored(), (await store.get('k'))?.value]).toEqual([{ id: value.id, tries: 0 }, value]);
   });
 
   it('reads through a conversion that changes its own output, and refuses to write', async () => {
@@ -187,6 +187,7 @@ describe('update', () => {
     { sku: 'a', n: 1, note: 'A' },
     { sku: 'b', n: 1, note: 'B' },
   ];
+  const c = { sku: 'c', n: 1 };
   const column = (field: z.ZodType) => z.object({ field, n: z.number() });
   const count = (old: Untyped) => ({ ...old, n: old.n + 1 });
   const keeps = (name: string, field: z.ZodType, stored: unknown): Case<unknown> => [
@@ -214,7 +215,6 @@ describe('update', () => {
       z.string().transform((text) => text || undefined),
       '',
     ),
-    keeps('a default absent', z.object({ theme: z.string().default('dark') }).default({} as Untyped), undefined),
     keeps('a sorted array', sorted, [b, a]),
     keeps('a filtered array', filtered, ['old', 'new']),
     keeps('a conversion that throws for its output', z.preprocess(split, z.array(z.string())), 'a,b'),
@@ -239,16 +239,20 @@ describe('update', () => {
     ['follows a renamed element', z.array(item), [a, b], (old) => [{ ...old[1], sku: 'c' }], [{ ...b, sku: 'c' }]],
     ['follows frozen elements', z.array(item.readonly()), [a, b], (old) => old.toReversed(), [b, a]],
     ['follows elements to another array', z.array(z.array(item)), [[a], [b]], (old) => [[], old.flat()], [[], [a, b]]],
-    ['gives nothing to a new element', z.array(item), [a], () => [{ sku: 'c', n: 1 }], [{ sku: 'c', n: 1 }]],
+    ['gives nothing to a new element', z.array(item), [a, b], (old) => [c, old[1]], [c, b]],
+    ['evicts the last element with an unknown property', z.array(item), [a, c], (old) => [old[1], c], [c, c]],
+    ['empties an array', cart, { items: [a], n: 0 }, (old) => ({ ...old, items: [] }), { items: [], n: 0 }],
+    ['stores a default that may be generated', column(z.number().default(5)), { n: 0 }, count, { field: 5, n: 1 }],
+    [
+      'stores a default in an element',
+      column(z.array(item.extend({ id: z.number().default(5) }))),
+      { field: [a], n: 0 },
+      count,
+      { field: [{ ...a, id: 5 }], n: 1 },
+    ],
+    keeps('a nested computed property out', withToken, { sealed: '61', n: 0 }),
     ['gives nothing to a new twin', z.array(item), [a], (old) => [{ sku: 'a', n: 1 }, ...old], [{ sku: 'a', n: 1 }, a]],
     ['removes one of two twins', z.array(point), [{ x: 1, y: 1 }, { x: 1 }], (old) => old.slice(1), [{ x: 1 }]],
-    [
-      'changes an array with an older date',
-      z.array(z.coerce.date()),
-      ['1970-01-01'],
-      (old) => [...old, new Date(5)],
-      [new Date(0).toJSON(), new Date(5).toJSON()],
-    ],
     [
       'keeps properties with inherited names',
       column(point),
@@ -277,9 +281,38 @@ describe('update', () => {
       (old) => cart.parse({ ...old, items: [{ sku: 'c', n: 1 }, ...old.items] }),
       'drops "items.0.note"',
     ],
+    [
+      'parsed elements that have all changed',
+      cart,
+      { items: [a, b], n: 0 },
+      (old) => cart.parse({ ...old, items: old.items.map(count) }),
+      'drops "items.0.note"',
+    ],
+    ['replaced elements, which may be rebuilt', z.array(item), [a], () => [c], 'drops "0.note"'],
+    [
+      'a change next to a fallback',
+      column(z.array(z.enum(['open']).catch('open'))),
+      { field: ['refunded'], n: 0 },
+      (old) => ({ ...old, field: [...old.field, 'open'] }),
+      'converts or computes "field.0"',
+    ],
+    [
+      'a change next to a computed property',
+      column(withToken),
+      { field: { sealed: '61', n: 0 }, n: 0 },
+      (old) => ({ ...old, field: count(old.field) }),
+      'converts or computes "field.token"',
+    ],
+    [
+      'a default that the schema would complete',
+      column(z.object({ theme: z.string().default('dark') }).default({} as Untyped)),
+      { n: 0 },
+      count,
+      'would fill in "field.theme"',
+    ],
     ['a changed unknown property', z.array(item), [a], (old) => [{ ...old[0], n: 2, note: 'C' }], 'remove "0.note"'],
-    ['a change to a sorted array', sorted, [b, a], (old) => old.slice(1), 'could lose data that it hides'],
-    ['a change to a filtered array', filtered, ['old', 'new'], () => ['other'], 'could lose data that it hides'],
+    ['a change to a sorted array', sorted, [b, a], (old) => old.slice(1), 'would overwrite what is stored'],
+    ['a change to a filtered array', filtered, ['old', 'new'], () => ['other'], 'would overwrite what is stored'],
     ['a modified Set', column(set), { field: 'a', n: 0 }, (old) => (old.field.add('b'), old), 'an instance of Set'],
     [
       'an instance that may have changed',

@@ -17,55 +17,53 @@ type Fingerprint = ReturnType<typeof fingerprint>;
 interface Reading {
   readonly stored: unknown;
   readonly output: unknown;
-  /** The output of a second read. It differs where the schema generates a default. */
-  readonly again: unknown;
+  /** The places where the output differs, without the defaults. A `fill in` is therefore a computed property. */
   readonly differences: readonly Difference[];
 }
 
 /**
  * One update of a stored value that the schema does not return as it is, such as the value of another release.
  *
- * Top-level properties are columns, and a value that is not an object is a single column. An unchanged column keeps its
- * stored JSON, and a changed one is stored as the callback returns it. Unknown properties inside a column are shown to
- * the callback, so they follow its objects, and nothing has to guess which object they belong to.
+ * Top-level properties are columns, and a value that is not an object is a single column. A column is stored as the callback
+ * returns it. Unknown properties inside it are shown to the callback, so they follow its objects, and nothing has to guess which
+ * object they belong to. A column that the schema converts or computes keeps its stored JSON while it is unchanged.
  */
 export class JsonEdit {
   /** The argument of the callback. */
   readonly value: unknown;
   readonly #key: string;
   readonly #stored: unknown;
-  readonly #output: unknown;
   readonly #hasColumns: boolean;
-  /** Taken before the callback can modify the value. A generated default has none, so it is stored. */
-  readonly #shown = new Map<string, Fingerprint | undefined>();
+  /** The columns that the callback gets. */
+  readonly #names: ReadonlySet<string>;
+  /** The columns that the schema converts or computes, as they were before the callback could modify them. */
+  readonly #converted = new Map<string, Fingerprint>();
+  /** A change to one of those would store the conversion in place of the data at this path. */
+  readonly #readOnly = new Map<string, Path>();
   /** The unknown properties inside the columns. */
   readonly #unknown: readonly Difference[];
-  /** The columns with data that the callback cannot see, each with the path of that data. */
-  readonly #readOnly = new Map<string, Path>();
+  /** The array elements that the callback gets. */
+  readonly #elements: ReadonlySet<object>;
 
-  constructor(key: string, { stored, output, again, differences }: Reading) {
+  constructor(key: string, { stored, output, differences }: Reading) {
     this.#key = key;
     this.#stored = stored;
-    this.#output = output;
     this.#hasColumns = isPlain(stored) && isPlain(output);
-
     this.#unknown = differences.filter(({ change, path }) => change === 'remove' && path.length > 1);
-    const unknownInArrays = new Set(this.#unknown.filter(isInArray).map(({ path }) => this.#columnOf(path)));
-    for (const difference of differences) {
-      const { change, input, path } = difference;
-      // An array whose elements were converted looks like one that was sorted, so its unknown properties have no place.
-      const mayBeSorted = isInArray(difference) && unknownInArrays.has(this.#columnOf(path));
-      if (change === 'convert' && (isObject(input) || mayBeSorted)) this.#readOnly.set(this.#columnOf(path), path);
+    const shown = this.#split(output);
+    for (const { change, input, path } of differences) {
+      if (change === 'remove') continue;
+      const name = this.#columnOf(path);
+      this.#converted.getOrInsertComputed(name, () => fingerprint(own(shown, name)));
+      if (isObject(input) || path.length > Number(this.#hasColumns)) this.#readOnly.set(name, path);
     }
-
-    const show = (read: unknown, name: string): unknown =>
-      withUnknown(this.#readOnly.has(name) ? undefined : own(this.#split(stored), name), own(this.#split(read), name));
-    const columns = Object.keys(this.#split(output)).map((name): [string, unknown] => [name, show(output, name)]);
-    for (const [name, column] of columns) {
-      const shown = fingerprint(column);
-      this.#shown.set(name, shown === fingerprint(show(again, name)) ? shown : undefined);
-    }
+    const columns = Object.entries(shown).map(([name, column]): [string, unknown] => [
+      name,
+      this.#converted.has(name) ? column : withUnknown(own(this.#split(stored), name), column),
+    ]);
+    this.#names = new Set(Object.keys(shown));
     this.value = this.#join(columns);
+    this.#elements = new Set(this.#unknown.some(isInArray) ? elementsOf(this.value) : []);
   }
 
   /** Returns the value to store for the callback's result, and the columns of the result that keep their stored JSON. */
@@ -75,24 +73,27 @@ export class JsonEdit {
     const [stored, returned] = [this.#split(this.#stored), this.#split(result)];
     const columns = Object.keys({ ...returned, ...stored }).map((name): [string, unknown] => {
       const column = own(returned, name);
-      if (fingerprint(column) === (this.#shown.has(name) ? this.#shown.get(name) : fingerprint(undefined))) {
+      const converted = this.#converted.get(name);
+      if (
+        converted === undefined ? !this.#names.has(name) && column === undefined : converted === fingerprint(column)
+      ) {
         kept.add(name);
         return [name, own(stored, name)];
       }
       const hidden = this.#readOnly.get(name);
       if (hidden === undefined) return [name, column];
-      const problem = `the schema converts the stored ${nameOf(hidden)}, so an update could lose data that it hides`;
+      const problem = `the schema converts or computes ${nameOf(hidden)}, so an update would overwrite what is stored`;
       throw new InvalidValueError(this.#key, `${problem}; replace the value with set`);
     });
     return { merged: this.#join(columns), kept };
   }
 
   /** Returns the differences that an update may not have. Throws if it has dropped an unknown property. */
-  check(merged: unknown, kept: ReadonlySet<string>, output: unknown, differences: readonly Difference[]): Difference[] {
+  check(merged: unknown, kept: ReadonlySet<string>, differences: readonly Difference[]): Difference[] {
     const changed = this.#unknown.filter(({ path }) => !kept.has(this.#columnOf(path)));
     const dropped =
       changed.find((unknown) => !isInArray(unknown) && isMissing(merged, unknown.path)) ??
-      this.#droppedFromElement(changed.filter(isInArray), output, differences);
+      this.#droppedFromElements(changed.filter(isInArray), merged, differences);
     if (dropped !== undefined) {
       const problem = `the update drops ${nameOf(dropped.path)}, which is stored but not in the schema`;
       throw new InvalidValueError(this.#key, `${problem}; spread the old object, or replace the value with set`);
@@ -103,27 +104,27 @@ export class JsonEdit {
       const { change, path } = difference;
       const column = this.#columnOf(path);
       // A change to another column, such as the tag of a union, can make the schema strip an unchanged one.
-      if (kept.has(column)) return change === 'remove' && path.length === 1 && this.#shown.has(column);
+      if (kept.has(column)) return change === 'remove' && path.length === 1 && this.#names.has(column);
       return change !== 'remove' || !stored.has(propertyOf(difference));
     });
   }
 
-  /** Elements can move, so an element is still there if the schema reads as many equal ones as before. */
-  #droppedFromElement(
+  /**
+   * An element that is rebuilt looks like one that is replaced. So a column counts as parsed or rebuilt if it has elements, but neither
+   * one that the callback got, nor one with an unknown property.
+   */
+  #droppedFromElements(
     unknown: Difference[],
-    output: unknown,
+    merged: unknown,
     differences: readonly Difference[],
   ): Difference | undefined {
-    if (unknown.length === 0) return undefined;
-    const remaining = new Set(differences.filter(({ change }) => change === 'remove').map(propertyOf));
-    const gone = unknown.filter((property) => !remaining.has(propertyOf(property)));
-    if (gone.length === 0) return undefined;
-    const [before, after] = [countElements(this.#output), countElements(output)];
-    return gone.find(({ path }) => {
-      const end = path.findLastIndex((step) => typeof step === 'number') + 1;
-      const element = fingerprint(valueAt(this.#output, path.slice(0, end)));
-      return (after.get(element) ?? 0) >= (before.get(element) ?? Infinity);
-    });
+    const remaining = differences.filter((each) => each.change === 'remove' && isInArray(each));
+    const intact = new Set(remaining.map(({ path }) => this.#columnOf(path)));
+    for (const [name, [first]] of Map.groupBy(unknown, ({ path }) => this.#columnOf(path))) {
+      const elements = intact.has(name) ? [] : elementsOf(own(this.#split(merged), name));
+      if (elements.length > 0 && !elements.some((element) => this.#elements.has(element))) return first;
+    }
+    return undefined;
   }
 
   #columnOf(path: Path): string {
@@ -161,15 +162,8 @@ function withUnknown(stored: unknown, output: unknown): unknown {
   return { ...stored, ...Object.fromEntries(known) };
 }
 
-/** Counts the objects in the arrays of a value, at any depth. */
-function countElements(value: unknown, counts: Map<Fingerprint, number> = new Map()): Map<Fingerprint, number> {
-  if (!Array.isArray(value) && !isPlain(value)) return counts;
-  for (const child of Object.values(value)) {
-    if (Array.isArray(value) && isPlain(child)) {
-      const element = fingerprint(child);
-      counts.set(element, (counts.get(element) ?? 0) + 1);
-    }
-    countElements(child, counts);
-  }
-  return counts;
+/** Returns the objects in the arrays of a value, at any depth. */
+function elementsOf(value: unknown): object[] {
+  if (Array.isArray(value)) return [...value.filter(isPlain), ...value.flatMap(elementsOf)];
+  return isPlain(value) ? Object.values(value).flatMap(elementsOf) : [];
 }

@@ -69,6 +69,21 @@ export function valueAt(value: unknown, path: Path): unknown {
   return path.reduce(own, value);
 }
 
+/** Returns a copy of a JSON value that reports each property that someone looks for in its objects. */
+export function watchLookups(value: unknown, report: (path: Path) => void, path: Path = []): unknown {
+  if (Array.isArray(value)) return value.map((element, at) => watchLookups(element, report, [...path, at]));
+  if (!isObject(value)) return value;
+  const entries = Object.entries(value).map(([name, each]) => [name, watchLookups(each, report, [...path, name])]);
+  const trap =
+    <Result>(lookUp: (target: object, name: PropertyKey) => Result) =>
+    (target: object, name: PropertyKey): Result => (report([...path, String(name)]), lookUp(target, name));
+  return new Proxy(Object.fromEntries(entries), {
+    get: trap(Reflect.get),
+    has: trap(Reflect.has),
+    getOwnPropertyDescriptor: trap(Reflect.getOwnPropertyDescriptor),
+  });
+}
+
 export function nameOf(path: Path): string {
   return path.length === 0 ? 'the value' : JSON.stringify(path.join('.'));
 }
