@@ -41,8 +41,9 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
     // Escape the namespace, so that clearing `a` does not clear `a/b`.
     return `${prefix}${encodeURIComponent(namespace)}/`;
   };
+  const includesNamespaces = (): boolean => isKeyv6 && !store.namespace;
   const keyOf = (name: string): string =>
-    scope() + (store.namespace ? escapeName(name) : escapeName(name).replace(/:(?=:)/g, escapeUnit));
+    scope() + (includesNamespaces() ? escapeName(name).replace(/:(?=:)/g, escapeUnit) : escapeName(name));
   const store: KeyvStore = {
     // Keyv 5 enables iteration only for a fixed list of dialects, and 5.0 requires a URL.
     opts: { dialect: 'etcd', url: '' },
@@ -59,14 +60,14 @@ export function keyvStore(kv: AdapterKv, options: AdapterOptions = {}): KeyvStor
       return (await call((limits) => kv.delete(keyOf(key), limits))).existed;
     },
     async clear() {
-      if (store.namespace) await call((limits) => kv.deletePrefix(scope(), limits));
-      else await deleteEach(store);
+      if (includesNamespaces()) await deleteEach(store);
+      else await call((limits) => kv.deletePrefix(scope(), limits));
     },
     async *iterator() {
       const start = scope();
       for await (const { key, value } of listItems(kv, start, call)) {
         const name = decoder.decode(key).slice(start.length);
-        if (store.namespace || !name.includes(separator)) yield [unescapeName(name), decoder.decode(value)];
+        if (!includesNamespaces() || !name.includes(separator)) yield [unescapeName(name), decoder.decode(value)];
       }
     },
     on: () => store,

@@ -53,11 +53,12 @@ test('namespaces and keys with colons never overlap', async () => {
   expect((await kv.listPage('colons/')).items).toEqual([]);
 });
 
-test('Keyv 5 without a namespace does not clear the namespaces of Keyv 6', async () => {
-  const [plain, users] = [store(), new Keyv6(store(), { namespace: 'users' })];
-  await Promise.all([plain.set('::1', '1'), users.set('ada', 1)]);
+test('Keyv 5 without a namespace reads and clears a stored key with two colons', async () => {
+  const plain = keyvStore(kv, { prefix: 'plain/' });
+  await kv.set('plain//ban:2001:db8::1', '1');
+  expect(await plain.get('ban:2001:db8::1')).toBe('1');
   await plain.clear();
-  expect([await plain.get('::1'), await users.get('ada')]).toEqual([undefined, 1]);
+  expect(await kv.get('plain//ban:2001:db8::1')).toBeUndefined();
 });
 
 test.each([

@@ -18,8 +18,7 @@ export class HistoryChangedError extends RaftError {
 }
 
 /**
- * Carries the value that a query threw to the client, which reports only that value, as a node does. It has this code because
- * clients of the previous release would take any other for a fault of the cluster.
+ * Carries the value that a query threw to the client, which reports only that value, as a node does. Clients recognize it by this code.
  */
 export class QueryThrewError extends InvalidArgumentError {
   constructor(message: string, thrown: unknown) {

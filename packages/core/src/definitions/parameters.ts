@@ -7,7 +7,7 @@ const PLAIN_PARAMETERS = /^[^(=/]*(?:\([^)=/]*\)|=>)/;
 function parametersOf(command: (...args: never[]) => unknown): number {
   const source = Function.prototype.toString.call(command);
   const head = PLAIN_PARAMETERS.exec(source)?.[0];
-  const isExact = head !== undefined && !head.includes('...') && !/\barguments\b|\[native code\]/.test(source);
+  const isExact = head !== undefined && !head.includes('...') && !source.includes('[native code]');
   return isExact ? command.length : Number.POSITIVE_INFINITY;
 }
 
@@ -24,6 +24,17 @@ export function maxArgumentsOf(chain: readonly Model[]): ReadonlyMap<string, num
       most.set(name, Math.max(most.get(name) ?? 0, Math.max(0, parametersOf(command) - 1) + keys));
   }
   return most;
+}
+
+/** Returns a function that finds the last model to add a parameter that a call uses. An earlier one would ignore that argument. */
+export function addedParameters(chain: readonly Model[]): (call: readonly unknown[]) => Model | undefined {
+  const added = new Map<unknown, { readonly before: number; readonly model: Model }[]>();
+  for (const [position, model] of chain.slice(1).entries()) {
+    const counts = maxArgumentsOf([model]);
+    for (const [name, before] of maxArgumentsOf([chain[position]!]))
+      if ((counts.get(name) ?? 0) > before) added.getOrInsert(name, []).push({ before, model });
+  }
+  return (call) => added.get(call[0])?.findLast(({ before }) => countArguments(call) > before)?.model;
 }
 
 /** An argument that is undefined is like one that is omitted. */

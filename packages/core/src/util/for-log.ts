@@ -25,28 +25,34 @@ export function withCause<Rejection extends Error>(rejection: Rejection, cause: 
  * that wraps it. Either is replaced by a rejection that has only the code of its cause and the locations of its stack.
  */
 export function forLog(error: unknown): unknown {
-  const found = attempt(() => findRejection(error));
-  if (found === undefined) return error;
-  const code = storedCode(codeOf(found.thrown));
-  const message = `a command was rejected${code === undefined ? '' : ` with the code ${code}`}; its message is not logged, because it may quote a secret`;
+  const parts = attempt(() => partsOf(error)) ?? [];
+  const rejection = parts.find(isRejection);
+  if (rejection === undefined) return error;
+  const thrown = rejectionCauses.has(rejection) ? rejection : (rejection as Error).cause;
+  const code = storedCode(codeOf(thrown));
+  const others = new Set(
+    parts.filter((each) => isError(each) && !isRejection(each)).flatMap((each) => storedCode(codeOf(each)) ?? []),
+  );
+  const message = `a command was rejected${code === undefined ? '' : ` with the code ${code}`}; its message is not logged, because it may quote a secret${others.size > 0 ? `; other errors: ${[...others].join(', ')}` : ''}`;
   // Only the leader has the stack of the thrown value.
-  const stacks = [found.thrown, error].map((each) => attempt(() => safeFrames(framesOf(each as Error), '')) ?? []);
+  const stacks = [thrown, error].map((each) => attempt(() => safeFrames(framesOf(each as Error), '')) ?? []);
   const frames = stacks.find(({ length }) => length > 0) ?? [];
   const cause = Object.assign(new Error(message), { stack: `Error: ${message}` }, code !== undefined && { code });
   const stack = [`CommandRejectedError: ${message}`, ...frames].join('\n    at ');
   return Object.assign(new CommandRejectedError(cause), { stack });
 }
 
-/** Searches the data properties of errors, arrays and plain objects, such as `cause`, `errors` and `outcomes`. */
-function findRejection(error: unknown): { readonly thrown: unknown } | undefined {
-  const seen = new Set<unknown>([error]);
-  for (const value of seen) {
-    if (typeof value !== 'object' || value === null) continue;
-    if (rejectionCauses.has(value)) return { thrown: value };
-    if (isError(value) && codeOf(value) === 'RAFT_COMMAND_REJECTED') return { thrown: value.cause };
-    const isData = isError(value) || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
-    if (!isData || seen.size > MAX_VISITS) continue;
-    for (const property of Object.values(Object.getOwnPropertyDescriptors(value))) seen.add(property.value);
+const isRejection = (value: object): boolean =>
+  rejectionCauses.has(value) || (isError(value) && codeOf(value) === 'RAFT_COMMAND_REJECTED');
+
+/** Follows the data properties of errors, arrays and plain objects, such as `cause`, `errors` and `outcomes`, as far as a rejection. */
+function partsOf(error: unknown): object[] {
+  const parts = new Set<object>(Object(error) === error ? [error as object] : []);
+  for (const part of parts) {
+    const isData = isError(part) || Array.isArray(part) || Object.getPrototypeOf(part) === Object.prototype;
+    if (!isData || isRejection(part) || parts.size > MAX_VISITS) continue;
+    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(part)))
+      if (Object(value) === value) parts.add(value);
   }
-  return undefined;
+  return [...parts];
 }

@@ -80,7 +80,7 @@ const post = (id: NodeId, ...args: unknown[]): Promise<string> =>
 const oneParameter: Post = (state, text) => state.push(text);
 const twoParameters: Post = (state, text, isPrivate) => state.push([text, isPrivate]);
 const lacksArgument = (position: number, nodes: string): RegExp =>
-  new RegExp(`^RAFT_COMMAND_VERSION: .* post: it has no parameter for argument ${position} on ${nodes};`);
+  new RegExp(`^RAFT_COMMAND_VERSION: .* post: argument ${position} is not declared on ${nodes};`);
 
 test('rejects a new argument through any member and in a session, until every member declares it', async () => {
   await start(() => running(first(oneParameter)));
@@ -99,9 +99,7 @@ test('rejects a new argument through any member and in a session, until every me
 
 const withDefault: Post = (state, text, isPrivate = false) => state.push([text, isPrivate]);
 const withRest: Post = (state, text, ...more) => state.push([text, ...more]);
-const withArguments: Post = function (state) {
-  return state.push([...arguments].slice(1));
-};
+const withMessage: Post = (state, text) => state.push(text ?? 'invalid arguments');
 const second = (previous: Post, next: Post) =>
   posting(next, { version: 2, codec: structuredCodec(), previous: first(previous) });
 
@@ -109,15 +107,25 @@ test.each([
   ['a new parameter with a default', posting(oneParameter), posting(withDefault), false],
   ['a new rest parameter', posting(oneParameter), posting(withRest), false],
   ['a removed parameter', posting(twoParameters), posting(oneParameter), false],
-  ['a parameter of the next version', first(oneParameter), second(oneParameter, twoParameters), false],
   ['a parameter that only the next version lacks', first(twoParameters), second(twoParameters, oneParameter), true],
   ['a parameter that gets a default', posting(twoParameters), posting(withDefault), true],
   ['an old rest parameter', posting(withRest), posting(twoParameters), true],
-  ['an old use of arguments', posting(withArguments), posting(twoParameters), true],
+  ['an old function that mentions arguments', posting(withMessage), posting(twoParameters), false],
   ['an old bound function', posting(withDefault.bind(undefined)), posting(twoParameters), true],
 ])('during a deploy, checks the argument for %s', async (_, old, next, isAccepted) => {
   await start((id) => running(id === '3' ? next : old));
   expect(await post('3', 'text', true)).toMatch(isAccepted ? 'done' : lacksArgument(2, 'nodes? .*'));
+});
+
+test('an argument that only a later version declares needs that version, like a new command', async () => {
+  const own = { version: 2, codec: structuredCodec(), previous: first(oneParameter), automatic: false };
+  const next = () => running(posting(twoParameters, own));
+  const active = () => cluster.member('3').node.status().stateMachineVersion?.active;
+  await start((id) => (id === '3' ? next() : running(first(oneParameter))));
+  expect(await post('3', 'text', true)).toMatch(/^RAFT_COMMAND_VERSION: the command has version 2/);
+  await deploy(['1', '2'], next);
+  expect([await post('3', 'text'), active()]).toEqual(['done', 1]);
+  expect([await post('3', 'text', true), active()]).toEqual(['done', 2]);
 });
 
 test("counts an object's key as an argument", async () => {

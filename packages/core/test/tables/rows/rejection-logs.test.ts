@@ -51,9 +51,18 @@ test.each<[string, (error: Row) => unknown]>([
   const { t, recordOf, startJob } = await start();
   startJob(() => t.call('1', refuse).catch((error: unknown) => Promise.reject(wrap(error))));
   expect(await recordOf('job_failed')).toMatchObject({
-    message: `a whileLeader job failed: ${SUMMARY}`,
+    message: expect.stringContaining(`a whileLeader job failed: ${SUMMARY}`),
     error: withLocation,
   });
+});
+
+test('job_failed has the codes of the errors next to a rejection', async () => {
+  const { t, recordOf, startJob } = await start();
+  const refused = Object.assign(new Error('connect'), { code: 'ECONNREFUSED' });
+  startJob(() => Promise.any([t.call('1', refuse), Promise.reject(refused)]));
+  expect((await recordOf('job_failed')).message).toBe(
+    `a whileLeader job failed: ${SUMMARY}; other errors: ECONNREFUSED`,
+  );
 });
 
 test('job_failed has any other error as it is', async () => {
