@@ -13,8 +13,6 @@ export interface Clock {
    * is used.
    */
   wallNow?(): number;
-  /** The total milliseconds for which the event loop has been running code instead of waiting. */
-  busyMs?(): number;
   /** Runs `task` once when `now()` has reached `at` (milliseconds). */
   setTimer(at: number, task: () => void): Timer;
   /** Runs `task` after the callbacks that are ready in this event-loop iteration, so their work can be batched. */
@@ -37,7 +35,6 @@ export function systemClock(): Clock {
 const theClock: Clock = {
   now: () => realTime.now(),
   wallNow: () => realTime.wallNow(),
-  busyMs: () => realTime.busyMs(),
   setTimer(at, task) {
     // Timers count whole milliseconds, and may fire a little early.
     const arm = (): Timer => {

@@ -1,5 +1,4 @@
 import { systemClock } from '../clock.js';
-import { DiskWriteTimes } from '../consensus/extensions/write-times.js';
 import { Instruments } from './instruments/instruments.js';
 import type { Storage } from '../storage.js';
 import { BUDGET_MS, WorkQueue } from '../overload/work-queue.js';
@@ -44,8 +43,6 @@ export interface NodeSetup<Command, Result, Query, Answer> {
  */
 export class NodeParts<Command, Result, Query, Answer> {
   readonly storage: Storage;
-  /** The disk's own latency. The Raft core's figure includes a busy event loop, which also delays elections. */
-  readonly writeTimes: DiskWriteTimes;
   readonly stalls: StallWatch | undefined;
   readonly transport: Transport;
   readonly lease: MachineLease<Command, Result, Query, Answer>;
@@ -72,9 +69,7 @@ export class NodeParts<Command, Result, Query, Answer> {
     this.events = new EventEmitter(logger);
     // A custom clock can jump ahead while a healthy disk is working.
     this.stalls = clock === systemClock() ? new StallWatch(clock, logger) : undefined;
-    this.writeTimes = new DiskWriteTimes(raft);
-    const watched = this.stalls?.wrap(given.storage) ?? given.storage;
-    const storage = this.instruments.observer.storage(watched, (ms) => this.writeTimes.add(ms));
+    const storage = this.instruments.observer.storage(this.stalls?.wrap(given.storage) ?? given.storage);
     this.transport = given.transport;
 
     const warnings = new MachineWarnings(given, options);

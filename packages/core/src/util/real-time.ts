@@ -17,7 +17,6 @@ export interface RealTime {
   now(): number;
   /** Like `Date.now`. */
   wallNow(): number;
-  busyMs(): number;
   setTimeout(task: () => void, delayMs: number, options?: TimerOptions): Timer;
   setInterval(task: () => void, intervalMs: number, options?: TimerOptions): Timer;
   setImmediate(task: () => void): void;
@@ -37,7 +36,7 @@ interface Host {
     'port1' | 'port2',
     { onmessage: unknown; postMessage(data: unknown): void }
   >;
-  readonly performance: { now(): number; eventLoopUtilization?(): { readonly active: number } };
+  readonly performance: { now(): number };
   readonly process?: { readonly nextTick?: Schedule; getBuiltinModule?(name: string): unknown };
 }
 
@@ -138,7 +137,6 @@ const { performance } = builtin('node:perf_hooks') ?? host;
 export const realTime: RealTime = {
   now: performance.now.bind(performance),
   wallNow: findWallNow(),
-  busyMs: () => performance.eventLoopUtilization?.().active ?? 0,
   setTimeout: findSetTimeout(),
   setInterval(task, intervalMs, options) {
     const fire = (): void => {

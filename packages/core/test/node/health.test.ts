@@ -1,7 +1,6 @@
 import { memoryStorage } from '@raft/storage-memory';
 import { afterEach, expect, test } from 'vitest';
-import { OverloadedError, StorageError, systemClock } from '../../src/index.js';
-import { instrumentsOf } from '../../src/node/instruments/instruments.js';
+import { OverloadedError, StorageError } from '../../src/index.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
@@ -66,39 +65,6 @@ test('a blocked event loop is not mistaken for a slow disk', async () => {
   expect(node.status().writeMs).toBeLessThan(1);
   await write(false);
   expect(node.status().writeMs).toBeLessThan(1);
-});
-
-test('the reported write latency leaves out slow commands, but not a slow disk', async () => {
-  let busyMs = 0;
-  cluster = testCluster({ ids: ['1'], options: (_, clock) => ({ clock: { ...clock, busyMs: () => busyMs } }) });
-  const { node, storage } = await cluster.elect();
-  const synced: number[] = [];
-  instrumentsOf(node)!.observer.watch(node, { synced: (ms) => void synced.push(ms) });
-  async function writeTenTimes(diskMs: number, blockedMs: number): Promise<unknown[]> {
-    for (let writes = 0; writes < 10; writes++) {
-      storage.hold();
-      const written = watch(node.propose('a'));
-      await cluster.clock.advance(diskMs);
-      cluster.clock.stall(blockedMs);
-      busyMs += blockedMs;
-      storage.release();
-      await cluster.clock.settle();
-      expect(written.end).toBe('done');
-    }
-    return [Math.round(node.status().writeMs!), synced.at(-1)];
-  }
-  expect(await writeTenTimes(2, 170)).toEqual([2, 2]);
-  expect(await writeTenTimes(2, 10)).toEqual([12, 12]);
-  expect(await writeTenTimes(120, 170)).toEqual([120, 120]);
-});
-
-test('the system clock counts a blocked event loop as busy', async () => {
-  cluster = testCluster();
-  const clock = systemClock();
-  await new Promise<void>((resolve) => clock.defer(resolve));
-  const before = clock.busyMs!();
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
-  expect(clock.busyMs!() - before).toBeGreaterThan(10);
 });
 
 test('a follower with a full disk keeps following its leader, reports it, and resumes writing when there is space', async () => {

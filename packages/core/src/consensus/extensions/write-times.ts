@@ -41,16 +41,12 @@ export class DiskWriteTimes {
 
   completed(sequence: number, completedAt: number): void {
     if (this.#sequence === undefined || sequence < this.#sequence) return;
-    this.#sequence = undefined;
-    this.add(completedAt - this.#startedAt);
-  }
-
-  add(writeMs: number): void {
-    this.#latest.push(writeMs);
+    this.#latest.push(completedAt - this.#startedAt);
     if (this.#latest.length > COMPARED_WRITES) this.#latest.shift();
     // Cap the sample, so that a stalled write does not dominate the average for long.
     const ms = Math.min(...this.#latest, LONGEST_TIMEOUT * this.#options.electionTimeoutMs.max);
     this.averageMs = ((this.averageMs ?? 0) + ms) / 2;
+    this.#sequence = undefined;
   }
 
   rejected(): void {

@@ -13,7 +13,7 @@ import { RoundTrips } from './round-trips.js';
 
 /** Listeners run synchronously on the node's hot path, so they should be fast. Times are in milliseconds. */
 export interface ObserverListeners {
-  /** Called when a log write is durable, with its latency, not counting long blocks of the event loop. */
+  /** Called when a log write is durable, with its latency. */
   readonly synced?: ((ms: number) => void) | undefined;
   /** Called when entries have been applied to the state machine, with the time since the first was committed. */
   readonly applied?: ((ms: number) => void) | undefined;
@@ -39,9 +39,6 @@ interface Watch extends Pick<ObserverListeners, 'synced' | 'sent'> {
 }
 
 const listenerNames = ['synced', 'applied', 'roundTrip', 'sent'];
-
-/** A busy event loop delays a write's callback. If it was busy for this long, that time is not blamed on the disk. */
-const BLOCKED_MS = 50;
 
 const none: readonly Watch[] = [];
 
@@ -87,21 +84,18 @@ export class Observer {
     };
   }
 
-  /** Wraps a storage backend. Pass the result to the node to enable `synced`. `onSynced` needs no `watch`. */
-  storage(storage: Storage, onSynced?: (ms: number) => void): Storage {
+  /** Wraps a storage backend. Pass the result to the node to enable `synced`. */
+  storage(storage: Storage): Storage {
     let owner: StorageIdentity | undefined;
     return {
       open: (identity, onFailure) => storage.open((owner = identity), onFailure),
       append: (batch) => {
         const watches = this.#of(owner?.groupId);
-        if (watches.length === 0 && onSynced === undefined) return storage.append(batch);
+        if (watches.length === 0) return storage.append(batch);
         const start = this.#clock.now();
-        const busyAtStart = this.#clock.busyMs?.() ?? 0;
         const written = storage.append(batch);
         const report = (): void => {
-          const busyMs = (this.#clock.busyMs?.() ?? 0) - busyAtStart;
-          const ms = Math.max(0, this.#clock.now() - start - (busyMs < BLOCKED_MS ? 0 : busyMs));
-          onSynced?.(ms);
+          const ms = this.#clock.now() - start;
           for (const { id, synced } of this.#of(owner?.groupId)) if (id === owner?.nodeId) synced?.(ms);
         };
         written.then(report, () => 'the node handles it');
