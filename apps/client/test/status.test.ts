@@ -26,11 +26,11 @@ const status: KvStatus = {
   removed: false,
 };
 
-test("appends a slow-disk warning to the server's row without changing the columns", () => {
+test("appends a high write latency to the server's row without changing the columns", () => {
   const rowOf = (writeMs: number): string | undefined =>
     statusTable([{ address: 'a:1', status: { ...status, writeMs } }]).split('\n')[1];
   expect(rowOf(3)).toMatch(/1\.0\.0$/);
-  expect(rowOf(1234.5)).toBe(`${rowOf(3)}  slow disk: a write takes 1235 ms`);
+  expect(rowOf(1234.5)).toBe(`${rowOf(3)}  last log writes took 1235 ms, including event-loop lag`);
 });
 
 describe('a member that has lost its disk', () => {

@@ -90,9 +90,42 @@ describe('the dashboard reports the problem:', () => {
     ],
     [en.twoClusters(), { ...report(), otherClusters: 1 }],
     ['Node 2 cannot append entries because its disk is full.', report({ 2: { diskFull: true } })],
-    ['Node 2 has a slow disk: writes take 250 ms.', report({ 2: { writeMs: 250 } })],
     ['Node 2 has 5,000 committed entries left to apply.', report({ 2: { appliedIndex: 4000 } })],
   ])('%s', (text, given) => expect(say(findProblems(given))).toBe(text));
+});
+
+describe('a high write latency', () => {
+  const slow = 'Log writes on node 2 take 250 ms, including event-loop lag.';
+  const written = report({ 2: { writeMs: 250, lastIndex: 9001 } });
+  const idle = report({ 2: { writeMs: 250 } });
+
+  /** Returns the problems after each report, given the second at which it arrives. */
+  function problemsAfter(...reports: [second: number, report: LiveReport][]): string[] {
+    let history: readonly Sample[] = [];
+    return reports.map(([second, each]) => {
+      history = addSample(history, each, second * 1000);
+      return say(findProblems(each, history));
+    });
+  }
+
+  it("is reported for ten seconds after the node's log changed", () => {
+    const problems = problemsAfter([0, idle], [0.2, written], [9, written], [10, written]);
+    expect(problems).toEqual(['', slow, slow, '']);
+  });
+
+  it('is not reported if only another node has written', () => {
+    const other = report({ 2: { writeMs: 250 }, 3: { lastIndex: 9001 } });
+    expect(problemsAfter([0, idle], [1, other])).toEqual(['', '']);
+  });
+
+  it("is not reported from a node's first status, or after a connection gap", () => {
+    const unknown = { ...idle, nodes: idle.nodes.with(1, { id: '2', isSilent: false }) };
+    expect(problemsAfter([0, unknown], [1, idle], [60, written]).slice(1)).toEqual(['', '']);
+  });
+
+  it('does not hide that an idle node is stalled', () => {
+    expect(problemsAfter([0, report({ 2: { writeMs: 250, healthy: false } })])).toEqual([en.unhealthy('2')]);
+  });
 });
 
 describe('the dashboard reports the event:', () => {

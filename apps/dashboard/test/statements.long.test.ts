@@ -44,10 +44,14 @@ async function startApplication() {
 describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   it('does not blame the disk for slow commands, and says whose calls it counts', async () => {
     const { add, page } = await startApplication();
+    await page.getByText('The node is healthy.').waitFor();
     for (let call = 0; call < 10; call++) await add(`u${call}`, 170);
     await page.getByRole('row', { name: /^add command 10 / }).waitFor();
-    expect.soft(await page.locator('.health').innerText()).toBe('The node is healthy.');
+    const banner = await page.locator('.health').innerText();
+    expect.soft(banner).toMatch(/^Log writes on node \S+ take [\d,]+ ms, including event-loop lag\.$/);
     expect(await page.locator('.costs .hint').innerText()).toContain('Each member counts only its own queries.');
+    // The banner clears without another write.
+    await page.getByText('The node is healthy.').waitFor();
   });
 
   it('explains an index search that finds no rows', async () => {

@@ -5,6 +5,7 @@ import type { LiveReport } from './report.js';
 export interface Sample {
   readonly at: number;
   readonly commitIndex: number;
+  readonly lastIndexByNode: ReadonlyMap<string, number | undefined>;
   readonly writes: number | undefined;
   readonly p99: number | undefined;
   readonly lag: number | undefined;
@@ -28,6 +29,7 @@ export function addSample(history: readonly Sample[], report: LiveReport, at: nu
   const sample: Sample = {
     at,
     commitIndex,
+    lastIndexByNode: new Map(report.nodes.map(({ id, status }) => [id, status?.lastIndex])),
     // A cluster that starts over or heals skips a million indexes for each second of its predecessor.
     writes: writes < 1e6 ? writes : undefined,
     p99: Math.max(0, ...known.map(({ writeP99Ms = 0 }) => writeP99Ms)) || undefined,

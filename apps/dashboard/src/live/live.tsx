@@ -59,7 +59,7 @@ export function Live(): JSX.Element {
   const words = { en, zh }[language];
   const select = (selection: Selection | undefined): void =>
     setSelected(selection?.type === 'node' ? selection.id : undefined);
-  const health = report && feed.state === 'open' ? healthOf(report) : undefined;
+  const health = report && feed.state === 'open' ? healthOf(report, history) : undefined;
   const store = (hasWork || used.keys) && report?.store && (
     <Store store={report.store} used={used} report={report} words={words} />
   );
@@ -156,8 +156,8 @@ interface ClusterHealth {
   readonly messages: readonly Say[];
 }
 
-function healthOf(report: LiveReport): ClusterHealth {
-  const wrong = findProblems(report);
+function healthOf(report: LiveReport, history: readonly Sample[]): ClusterHealth {
+  const wrong = findProblems(report, history);
   const inStore = report.store === undefined ? [] : findStoreProblems(report.store);
   const warnings = [...findHeapProblems(report), ...findAppProblems(report), ...inStore, ...findSkippedChecks(report)];
   if (wrong.length > 0) return { state: 'unwell', messages: [...wrong, ...warnings] };
