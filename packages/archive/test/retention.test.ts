@@ -71,16 +71,15 @@ describe('the retention', () => {
   });
 
   test.each([
-    [[60, 40, 20], 7, false],
-    [[2, 1, 0], 0.004, false],
+    [[60, 20], 7, false],
+    [[20], 7, false],
+    [[1, 0], 0.004, false],
     [[8.5, 7.5, 0], 7, false],
     [[8.1, 7.1, 1.1], 7, true],
     [[60, 20], 90, true],
-    // An archiver with this retention leaves these backups: daily ones, weekly ones, and those before an outage.
-    [[1.04, 0.04], 0.5, true],
-    [[1.9, 0.9], 0.5, true],
-    [[13, 6], 7, true],
-    [[28, 27, 20.5], 7, true],
+    // A typo and the usual retention can leave the same backups, so both need confirmation.
+    [[90, 1], 0.004, false],
+    [[1.04, 0.04], 0.5, false],
   ])('is unknown, with backups that are %j days old, and may become %d days: %s', (ages, days, isAccepted) => {
     const backups = ages.map((age) => Date.now() - age * DAY_MS).map((time) => ({ time, savedAt: time }) as Backup);
     const levels: string[] = [];

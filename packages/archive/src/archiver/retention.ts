@@ -59,7 +59,7 @@ export function chooseRetention(
     const loss = lossOf(backups, wantedMs, { time: Date.now(), savedAt: Date.now() }) ?? 'nothing yet';
     const problem = `cannot shorten ${change}, which would delete ${loss}; pass a longer --keep (keepMs), or confirm with --delete-older (deleteOlder)`;
     if (storedMs !== undefined) throw new InvalidArgumentError(problem);
-    // A stopped archiver would cause a gap.
+    // These may be the options with which the archive has always run, and a stopped archiver would cause a gap.
     logger('warn', `${problem}; until then, the archive keeps everything`, { event: 'archive_retention' });
     return undefined;
   }
@@ -68,11 +68,13 @@ export function chooseRetention(
 }
 
 /**
- * Whether an archive has a backup that `keepMs` would have deleted when the newest one was saved. An archiver expires files after each
- * backup, so this is never true of the retention that it has run with, whatever its backup interval and its outages.
+ * Whether an archive has more history than an archiver with `keepMs` would have left. That archiver would have expired files at its
+ * last backup, and with daily backups, would be at most two days behind with them.
  */
-const keepsMoreThan = (backups: readonly Backup[], keepMs: number): boolean =>
-  lossOf(backups, keepMs, backups.at(-1)) !== undefined;
+function keepsMoreThan(backups: readonly Backup[], keepMs: number): boolean {
+  const excessMs = Date.now() - (backups[0]?.savedAt ?? Infinity) - keepMs;
+  return excessMs > Math.min(keepMs, 2 * DAY_MS) || lossOf(backups, keepMs, backups.at(-1)) !== undefined;
+}
 
 /** Describes what `keepMs` deletes at that moment, if anything. */
 function lossOf(backups: readonly Backup[], keepMs: number, now: Moment | undefined): string | undefined {
