@@ -64,6 +64,9 @@ export function checkValueBytes(bytes: number, limits: KvLimits): void {
 /** The lock whose lease tells the age of a cluster that has a predecessor. See `state-machine/lock-delay.ts`. */
 export const markerLock = '__recovery';
 
+/** After a restore, the marker's id is this far above `recoveredIndex`. After healing, it is 1 above. */
+export const restoredMarkerOffset = 2;
+
 /** Limits the delay for a holder that may not exist. A holder that the cluster knows of gets its whole TTL. */
 export const maxDelayMs = 60_000;
 

@@ -11,7 +11,7 @@
 // time since then. Servers apply the delay to their responses (see `server/lock-delays.ts`). No command depends on
 // it, so it cannot make replicas diverge.
 import type { LogIndex } from '@raft/core';
-import { defaultLeaseTtlMs, markerLock, maxDelayMs } from '../limits.js';
+import { defaultLeaseTtlMs, markerLock, maxDelayMs, restoredMarkerOffset } from '../limits.js';
 import type { StoreAnswer, StoreQuery } from '../types.js';
 import type { KvStore } from './store.js';
 
@@ -36,8 +36,11 @@ export function lockDelay(store: KvStore, { id, hasPredecessor }: StoreQuery & {
   const lock = leases.usable(id)?.lock ?? '';
   if (lock === '') return { type: 'lockDelay', delayMs: 0, markerTtlMs };
   let delayMs = remainingOf(leases.recoveredIndex);
+  // A backup may lack any holder, so its marker delays all locks. It lasts for the longest known TTL plus `maxDelayMs`.
+  if (markerId === leases.recoveredIndex + restoredMarkerOffset)
+    delayMs = Math.max(delayMs, remainingOf(markerId) - maxDelayMs);
   if (ageMs !== undefined) {
-    // After a recovery, the lease that blocks all locks covers a holder whose TTL is longer than this one.
+    // After a recovery, the delay of all locks covers a holder whose TTL is longer than this one.
     const ttlMs = isRecovered ? ttlOf(id) : Math.max(ttlOf(id), defaultLeaseTtlMs);
     delayMs = Math.max(delayMs, Math.min(ttlMs, maxDelayMs) - ageMs);
     // This includes waiters, which may have got the lock in the lost writes.

@@ -131,9 +131,11 @@ describe('a new cluster', () => {
 });
 
 describe('a restored cluster', () => {
-  /** The backup is taken before any lock is used, and no client of the old cluster reaches the new one. */
-  async function restoredCluster(): Promise<VirtualCluster> {
+  /** No client of the old cluster reaches the new one. Without `usedTtlMs`, the backup is taken before any lock is used. */
+  async function restoredCluster(usedTtlMs?: number): Promise<VirtualCluster> {
     const cluster = await virtualCluster();
+    if (usedTtlMs !== undefined)
+      await cluster.run(cluster.connect().client.withLock('used', () => {}, { ttlMs: usedTtlMs }));
     const backup = await cluster.backup();
     await cluster.restartEmpty({ restoreFrom: () => Readable.from([backup]) });
     return cluster;
@@ -156,12 +158,21 @@ describe('a restored cluster', () => {
     expect(counts).toEqual([0, 1, 2, 2, 3, 3, 4]);
   });
 
-  it('ends the delay when an operator revokes the marker', async () => {
-    const cluster = await restoredCluster();
+  it('delays all locks for the longest TTL of the backup', async () => {
+    const cluster = await restoredCluster(90_000);
+    const call = watch(cluster.connect().client.withLock('l', () => 'ran'));
+    await cluster.advance(88_000);
+    expect(call.settled).toBe(false);
+    await cluster.advance(4000);
+    expect(call.value).toBe('ran');
+  });
+
+  it.each([undefined, 3_600_000])('ends the delay when an operator revokes the marker (TTL: %s)', async (usedTtlMs) => {
+    const cluster = await restoredCluster(usedTtlMs);
     const { client } = cluster.connect();
-    const [marker] = await cluster.leases();
-    expect(await cluster.run(client.locks())).toMatchObject([{ name: '__recovery' }]);
-    await cluster.run(client.revokeLease(marker!.id));
+    const locks = await cluster.run(client.locks());
+    expect(locks).toMatchObject([{ name: '__recovery', holders: [{}] }]);
+    await cluster.run(client.revokeLease(locks[0]!.holders[0]!.token));
     expect(await cluster.run(client.tryWithLock('l', () => 'ran', { ttlMs }))).toMatchObject({ acquired: true });
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadlines } from '../../src/expiry/deadlines.js';
 import { expirationsOf } from '../../src/state-machine/state-machine.js';
-import { Store } from './store.js';
+import { readable, Store } from './store.js';
 
 const hourMs = 3_600_000;
 
@@ -64,19 +64,39 @@ describe('a store that takes over from a predecessor', () => {
   });
 });
 
-it.each([false, true])(
-  'a restored store also blocks all locks for the longest TTL (predecessor: %s)',
-  async (hasPredecessor) => {
+describe.each([1, 4, 5])('a store that is restored at command version %d', (version) => {
+  async function restored(longestTtlMs: number, hasPredecessor = false): Promise<Store> {
     const store = new Store();
-    store.apply({ revokeLease: { id: store.grant('released', hourMs) } });
-    const marker = (store.index += 1000);
-    store.machine.recovered(marker, { hasPredecessor, isRestored: true });
+    store.machine.upgraded(version);
+    store.apply({ revokeLease: { id: store.grant('released', longestTtlMs) } });
+    store.grant('held', longestTtlMs);
+    store.machine.recovered((store.index += 1000), { hasPredecessor, isRestored: true });
     await store.restart();
-    expect(delayOf(store, 'other', 1000)).toBe(hourMs);
-    store.apply({ revokeLease: { id: marker - 1 } });
-    expect(delayOf(store, 'unknown', 30_000)).toBe(30_000);
-  },
-);
+    return store;
+  }
+
+  const delaysOf = (store: Store): unknown[] => [
+    delayOf(store, 'held', 1000),
+    delayOf(store, 'other', 1000),
+    delayOf(store, 'unknown', 30_000),
+  ];
+
+  it.each([false, true])('delays all locks for the longest TTL (predecessor: %s)', async (hasPredecessor) => {
+    expect(delaysOf(await restored(hourMs, hasPredecessor))).toEqual([hourMs, hourMs, hourMs]);
+    expect(delaysOf(await restored(20_000, hasPredecessor))).toEqual([20_000, 20_000, 30_000]);
+  });
+
+  it.each([2000, hourMs, Number.MAX_SAFE_INTEGER])(
+    'ends a delay of %d ms when the listed holder of the marker is revoked',
+    async (ttlMs) => {
+      const store = await restored(ttlMs);
+      const [marker] = store.query({ type: 'listLocks' }).locks;
+      expect(readable(marker)).toMatchObject({ name: '__recovery', holders: [{ token: store.index }] });
+      store.apply({ revokeLease: { id: store.index } });
+      expect([delaysOf(store), store.holders().length]).toEqual([[0, 0, 0], 3]);
+    },
+  );
+});
 
 it('a new store that begins at the latest version delays locks after a sign of a predecessor', async () => {
   const store = new Store();
