@@ -18,7 +18,7 @@ const optionsFor = (stateMachine: Counter = counter()) => ({
   id: '1',
   bootstrap: { 1: 'a' },
   // A first snapshot would replace the state of a used machine.
-  bootstrapFromClock: false,
+  bootstrapFromClock: false as boolean | undefined,
   // A standalone node elects itself without waiting for an election timeout.
   transport: (identity: { nodeId: string }) => Object.assign(memoryNetwork().transport(identity), { standalone: true }),
   storage: memoryStorage(),
@@ -50,6 +50,17 @@ test('a restart with a used state machine is rejected, and works with a new one'
   const transport = options.transport({ nodeId: '1' });
   await expect(createNode({ ...options, transport }).start()).rejects.toMatchObject(twice);
   expect(await readAndStop({ ...options, stateMachine: counter() })).toBe(100);
+});
+
+test('by default, a used state machine can restart from the first snapshot, but cannot found another cluster', async () => {
+  const options = { ...optionsFor(), bootstrapFromClock: undefined };
+  await addAndStop(options);
+  await expect(startNode({ ...options, storage: memoryStorage() })).rejects.toMatchObject(rejection('applied twice'));
+  await using node = await startNode(options);
+  expect(await node.read(['get'])).toBe(100);
+  await expect(startNode({ ...options, storage: memoryStorage() })).rejects.toMatchObject(
+    rejection('in use by node 1'),
+  );
 });
 
 test('only one of several nodes that share a state machine starts', async () => {
