@@ -18,7 +18,7 @@ export interface KeyvStore {
 }
 
 /**
- * Follows the namespace in the keys of Keyv 6. The first one in a stored key always does, because it is escaped in a
+ * Follows the namespace in the keys of Keyv 6. The first one in such a key always does, because it is escaped in a
  * namespace, and in a key without a namespace.
  */
 const separator = '::';

@@ -8,7 +8,8 @@ function parametersOf(command: (...args: never[]) => unknown): number {
   const source = Function.prototype.toString.call(command);
   const head = PLAIN_PARAMETERS.exec(source)?.[0];
   const isExact = head !== undefined && !head.includes('...') && !source.includes('[native code]');
-  return isExact ? command.length : Number.POSITIVE_INFINITY;
+  // A wrapper without parameters can pass on its `arguments`.
+  return isExact && command.length > 0 ? command.length : Number.POSITIVE_INFINITY;
 }
 
 /**

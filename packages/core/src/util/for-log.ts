@@ -3,8 +3,6 @@ import { framesOf, safeFrames } from './frames.js';
 import { isError } from './realms.js';
 import { attempt, codeOf } from './thrown.js';
 
-/** An error can refer to a large graph of objects, such as an HTTP client's request. */
-const MAX_VISITS = 10_000;
 const MAX_CODE_LENGTH = 200;
 
 /** The only part of a rejection that may reach a disk, unless it is too long to be a code. */
@@ -25,7 +23,7 @@ export function withCause<Rejection extends Error>(rejection: Rejection, cause: 
  * that wraps it. Either is replaced by a rejection that has only the code of its cause and the locations of its stack.
  */
 export function forLog(error: unknown): unknown {
-  const parts = attempt(() => partsOf(error)) ?? [];
+  const parts = partsOf(error);
   const rejection = parts.find(isRejection);
   if (rejection === undefined) return error;
   const thrown = rejectionCauses.has(rejection) ? rejection : (rejection as Error).cause;
@@ -47,12 +45,17 @@ const isRejection = (value: object): boolean =>
 
 /** Follows the data properties of errors, arrays and plain objects, such as `cause`, `errors` and `outcomes`, as far as a rejection. */
 function partsOf(error: unknown): object[] {
-  const parts = new Set<object>(Object(error) === error ? [error as object] : []);
-  for (const part of parts) {
-    const isData = isError(part) || Array.isArray(part) || Object.getPrototypeOf(part) === Object.prototype;
-    if (!isData || isRejection(part) || parts.size > MAX_VISITS) continue;
-    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(part)))
-      if (Object(value) === value) parts.add(value);
+  const seen = new Set([error]);
+  const parts: object[] = [];
+  for (const value of seen) {
+    // Inspecting a proxy can throw.
+    attempt(() => {
+      if (typeof value !== 'object' || value === null) return;
+      const isData = isError(value) || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
+      parts.push(value);
+      if (!isData || isRejection(value)) return;
+      for (const property of Object.values(Object.getOwnPropertyDescriptors(value))) seen.add(property.value);
+    });
   }
-  return [...parts];
+  return parts;
 }

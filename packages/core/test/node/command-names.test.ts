@@ -99,6 +99,9 @@ test('rejects a new argument through any member and in a session, until every me
 
 const withDefault: Post = (state, text, isPrivate = false) => state.push([text, isPrivate]);
 const withRest: Post = (state, text, ...more) => state.push([text, ...more]);
+const withArguments: Post = function () {
+  return Reflect.apply(twoParameters, undefined, arguments);
+};
 const withMessage: Post = (state, text) => state.push(text ?? 'invalid arguments');
 const second = (previous: Post, next: Post) =>
   posting(next, { version: 2, codec: structuredCodec(), previous: first(previous) });
@@ -110,6 +113,7 @@ test.each([
   ['a parameter that only the next version lacks', first(twoParameters), second(twoParameters, oneParameter), true],
   ['a parameter that gets a default', posting(twoParameters), posting(withDefault), true],
   ['an old rest parameter', posting(withRest), posting(twoParameters), true],
+  ['an old wrapper that passes on its arguments', posting(withArguments), posting(twoParameters), true],
   ['an old function that mentions arguments', posting(withMessage), posting(twoParameters), false],
   ['an old bound function', posting(withDefault.bind(undefined)), posting(twoParameters), true],
 ])('during a deploy, checks the argument for %s', async (_, old, next, isAccepted) => {

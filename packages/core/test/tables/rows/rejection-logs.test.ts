@@ -42,6 +42,17 @@ test.each<[string, (error: Row) => unknown]>([
   ['wraps it', (error) => new Error(`sync failed: ${error.message}`, { cause: error })],
   ['collects it', (error) => new AggregateError([new Error('other'), error])],
   ['suppresses it', (error) => new SuppressedError(new Error('cleanup'), error)],
+  [
+    'has it behind a revoked proxy and many objects',
+    (error) => {
+      const { proxy, revoke } = Proxy.revocable({}, {});
+      revoke();
+      return Object.assign(new Error('failed'), {
+        proxy,
+        rows: [...Array.from({ length: 11_000 }, () => ({})), { error }],
+      });
+    },
+  ],
   ['puts it into an object', (error) => ({ step: 2, error })],
   [
     'has it among other failures',

@@ -17,7 +17,6 @@ type Fingerprint = ReturnType<typeof fingerprint>;
 interface Reading {
   readonly stored: unknown;
   readonly output: unknown;
-  /** The places where the output differs, without the defaults. A `fill in` is therefore a computed property. */
   readonly differences: readonly Difference[];
 }
 
@@ -26,7 +25,7 @@ interface Reading {
  *
  * Top-level properties are columns, and a value that is not an object is a single column. A column is stored as the callback
  * returns it. Unknown properties inside it are shown to the callback, so they follow its objects, and nothing has to guess which
- * object they belong to. A column that the schema converts or computes keeps its stored JSON while it is unchanged.
+ * object they belong to. A column that the schema converts keeps its stored JSON while it is unchanged.
  */
 export class JsonEdit {
   /** The argument of the callback. */
@@ -36,14 +35,14 @@ export class JsonEdit {
   readonly #hasColumns: boolean;
   /** The columns that the callback gets. */
   readonly #names: ReadonlySet<string>;
-  /** The columns that the schema converts or computes, as they were before the callback could modify them. */
+  /** The columns that the schema converts, as they were before the callback could modify them. */
   readonly #converted = new Map<string, Fingerprint>();
   /** A change to one of those would store the conversion in place of the data at this path. */
   readonly #readOnly = new Map<string, Path>();
   /** The unknown properties inside the columns. */
   readonly #unknown: readonly Difference[];
-  /** The array elements that the callback gets. */
-  readonly #elements: ReadonlySet<object>;
+  /** The elements that the callback gets in the arrays with such properties. */
+  readonly #elements: ReadonlySet<unknown>;
 
   constructor(key: string, { stored, output, differences }: Reading) {
     this.#key = key;
@@ -52,7 +51,7 @@ export class JsonEdit {
     this.#unknown = differences.filter(({ change, path }) => change === 'remove' && path.length > 1);
     const shown = this.#split(output);
     for (const { change, input, path } of differences) {
-      if (change === 'remove') continue;
+      if (change !== 'convert') continue;
       const name = this.#columnOf(path);
       this.#converted.getOrInsertComputed(name, () => fingerprint(own(shown, name)));
       if (isObject(input) || path.length > Number(this.#hasColumns)) this.#readOnly.set(name, path);
@@ -63,7 +62,8 @@ export class JsonEdit {
     ]);
     this.#names = new Set(Object.keys(shown));
     this.value = this.#join(columns);
-    this.#elements = new Set(this.#unknown.some(isInArray) ? elementsOf(this.value) : []);
+    const arrays = new Set(this.#unknown.filter(isInArray).map(({ path }) => valueAt(this.value, arrayOf(path))));
+    this.#elements = new Set([...arrays].flat());
   }
 
   /** Returns the value to store for the callback's result, and the columns of the result that keep their stored JSON. */
@@ -82,7 +82,7 @@ export class JsonEdit {
       }
       const hidden = this.#readOnly.get(name);
       if (hidden === undefined) return [name, column];
-      const problem = `the schema converts or computes ${nameOf(hidden)}, so an update would overwrite what is stored`;
+      const problem = `the schema converts ${nameOf(hidden)}, so an update would overwrite what is stored`;
       throw new InvalidValueError(this.#key, `${problem}; replace the value with set`);
     });
     return { merged: this.#join(columns), kept };
@@ -110,21 +110,19 @@ export class JsonEdit {
   }
 
   /**
-   * An element that is rebuilt looks like one that is replaced. So a column counts as parsed or rebuilt if it has elements, but neither
-   * one that the callback got, nor one with an unknown property.
+   * An element that is rebuilt looks like one that is replaced. So an array counts as parsed or rebuilt if no array has an unknown
+   * property left, and all its elements are new objects.
    */
   #droppedFromElements(
     unknown: Difference[],
     merged: unknown,
     differences: readonly Difference[],
   ): Difference | undefined {
-    const remaining = differences.filter((each) => each.change === 'remove' && isInArray(each));
-    const intact = new Set(remaining.map(({ path }) => this.#columnOf(path)));
-    for (const [name, [first]] of Map.groupBy(unknown, ({ path }) => this.#columnOf(path))) {
-      const elements = intact.has(name) ? [] : elementsOf(own(this.#split(merged), name));
-      if (elements.length > 0 && !elements.some((element) => this.#elements.has(element))) return first;
-    }
-    return undefined;
+    if (differences.some((each) => each.change === 'remove' && isInArray(each))) return undefined;
+    return unknown.find(({ path }) => {
+      const array = valueAt(merged, arrayOf(path));
+      return Array.isArray(array) && array.length > 0 && !array.some((element) => this.#elements.has(element));
+    });
   }
 
   #columnOf(path: Path): string {
@@ -144,6 +142,14 @@ function isInArray({ path }: Difference): boolean {
   return path.some((step) => typeof step === 'number');
 }
 
+/** Returns the path of the outermost array. */
+function arrayOf(path: Path): Path {
+  return path.slice(
+    0,
+    path.findIndex((step) => typeof step === 'number'),
+  );
+}
+
 /** Whether the object that had the property at `path` is still there, without it. */
 function isMissing(value: unknown, path: Path): boolean {
   return isPlain(valueAt(value, path.slice(0, -1))) && valueAt(value, path) === undefined;
@@ -160,10 +166,4 @@ function withUnknown(stored: unknown, output: unknown): unknown {
   if (!isPlain(stored) || !isPlain(output)) return output;
   const known = Object.entries(output).map(([name, value]) => [name, withUnknown(own(stored, name), value)]);
   return { ...stored, ...Object.fromEntries(known) };
-}
-
-/** Returns the objects in the arrays of a value, at any depth. */
-function elementsOf(value: unknown): object[] {
-  if (Array.isArray(value)) return [...value.filter(isPlain), ...value.flatMap(elementsOf)];
-  return isPlain(value) ? Object.values(value).flatMap(elementsOf) : [];
 }
