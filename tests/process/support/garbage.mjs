@@ -22,7 +22,15 @@ const storage = Object.assign(memoryStorage(), {
 // Without hasIsolatedSnapshots, the node would keep a copy of the chunks that storage has not taken yet.
 const stateMachine = Object.assign(new KvStateMachine(), { snapshot: pieces, hasIsolatedSnapshots: true });
 const transport = memoryNetwork().transport({ nodeId: '1', address: '1' });
-const node = createNode({ id: '1', bootstrap: { 1: '1' }, storage, transport, stateMachine });
+// Starting from the clock needs a first snapshot, which this storage would discard.
+const node = createNode({
+  id: '1',
+  bootstrap: { 1: '1' },
+  bootstrapFromClock: false,
+  storage,
+  transport,
+  stateMachine,
+});
 await node.start();
 await node.propose(encodeSet('key', 'value'));
 

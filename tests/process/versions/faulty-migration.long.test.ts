@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { NodeStatus } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { shareOf } from '../../support/tier.js';
 import { apis, dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
@@ -20,7 +21,9 @@ async function startCluster(api: Api, release = released): Promise<LedgerCluster
 const waysToStop: Record<string, (cluster: LedgerCluster) => Promise<void>> = {
   'after a clean stop': (cluster) => cluster.stop('1'),
   async 'after a crash without a snapshot'(cluster) {
-    expect(await cluster.member('1').call('status')).toMatchObject({ snapshotIndex: 0 });
+    // The log begins right after the cluster's first snapshot. A later one would have retained entries before it.
+    const { firstIndex, snapshotIndex } = await cluster.member('1').call<NodeStatus>('status');
+    expect(snapshotIndex).toBe(firstIndex - 1);
     await cluster.kill('1');
   },
   async 'with an empty directory'(cluster) {
