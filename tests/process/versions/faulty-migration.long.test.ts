@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeStatus } from '@raft/core';
 import { describe, expect, it } from 'vitest';
 import { shareOf } from '../../support/tier.js';
 import { apis, dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
@@ -22,7 +21,7 @@ const waysToStop: Record<string, (cluster: LedgerCluster) => Promise<void>> = {
   'after a clean stop': (cluster) => cluster.stop('1'),
   async 'after a crash without a snapshot'(cluster) {
     // The log begins right after the cluster's first snapshot. A later one would have retained entries before it.
-    const { firstIndex, snapshotIndex } = await cluster.member('1').call<NodeStatus>('status');
+    const { firstIndex, snapshotIndex } = await cluster.member('1').call('status');
     expect(snapshotIndex).toBe(firstIndex - 1);
     await cluster.kill('1');
   },
