@@ -63,7 +63,9 @@ describe.each<[string, (options: { directory: string }) => Storage]>([
       onTestFinished(() => node.stop());
       return node;
     });
-    const [node] = await Promise.all(nodes);
+    const [node, , differing] = await Promise.all(nodes);
+    // A check leaves out a founder that is still installing the first snapshot.
+    await differing!.barrier({ timeoutMs: 60_000 });
     await node!.propose(['write'], { timeoutMs: 60_000 });
     expect(await node!.check({ repair: true })).toMatchObject({ ok: true, repaired: ['3'] });
     expect(readFileSync(join(directory, 'differing.backup'), 'latin1')).toContain('the last copy');
