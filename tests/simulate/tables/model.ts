@@ -40,7 +40,7 @@ export class PlainTable<Of extends Row> implements ShopTable<Of> {
       const value = index === undefined ? [] : indexes[index]!(row as Row as Order);
       if (
         value !== false &&
-        compare(match, value) === 0 &&
+        compare(match as Parts, value) === 0 &&
         (from === undefined || from === null || value[match.length]! >= from)
       )
         found.push({ key, row, parts: [...value, key] });

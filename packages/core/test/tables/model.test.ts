@@ -36,8 +36,8 @@ function modelOf(rows: Map<string, Row>) {
       const found = [...rows].flatMap(([key, row]) => {
         const value = index === undefined ? [key] : indexes[index]!(row);
         if (value === false || match.some((part, at) => part !== value[at])) return [];
-        if (from !== undefined && comparePart(value[match.length], from!) < 0) return [];
-        if (before !== undefined && comparePart(value[match.length], before!) >= 0) return [];
+        if (from !== undefined && comparePart(value[match.length], from as Part) < 0) return [];
+        if (before !== undefined && comparePart(value[match.length], before as Part) >= 0) return [];
         const place = [value[0]!, value[1]!, key];
         return after !== undefined && sign * compare(place, after as never) <= 0 ? [] : [{ key, row, place }];
       });
