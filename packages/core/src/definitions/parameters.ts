@@ -1,10 +1,13 @@
 import type { Model } from './model.js';
+import { checkedOf } from './source.js';
 
 /** Matches the start of a function's source, up to the end of its parameters, unless they have a default or a comment. */
 const PLAIN_PARAMETERS = /^[^(=/]*(?:\([^)=/]*\)|=>)/;
 
 /** The number of parameters, or Infinity if the function may use more arguments than its `length` says. */
 function parametersOf(command: (...args: never[]) => unknown): number {
+  const checked = checkedOf(command);
+  if (checked !== undefined) return 1 + checked.maxArguments;
   const source = Function.prototype.toString.call(command);
   const head = PLAIN_PARAMETERS.exec(source)?.[0];
   const isExact = head !== undefined && !head.includes('...') && !source.includes('[native code]');

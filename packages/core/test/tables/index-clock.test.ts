@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { defineTables, table } from '../../src/index.js';
+import { startRows } from './rows/support.js';
 import type { Row } from './support.js';
 
 // The compiler's libraries for this target lack it.
@@ -26,4 +27,47 @@ test('an index may convert a stored or fixed time', () => {
 
 test('a later version may correct an index', () => {
   expect(define(byDay, { version: 2, previous: define(overdue) })).not.toThrow();
+});
+
+/** A test cannot change the time zone of a worker thread. */
+function inZone(winter: number, summer: number): void {
+  const spy = vi.spyOn(Date.prototype, 'getTimezoneOffset').mockImplementation(function (this: Date) {
+    return this.getUTCMonth() < 3 ? winter : summer;
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+const by = (of: (row: Row) => Row): Row => define(table<Row>().index('by', of));
+
+test.each<[string, (row: Row) => Row]>([
+  ['toDateString', ({ at }) => [at.toDateString()]],
+  ['getMonth', ({ at }) => [at.getUTCFullYear(), at.getMonth()]],
+  ['setHours', ({ at }) => [new Date(at).setHours(0, 0, 0, 0)]],
+  ['toLocaleDateString', ({ at }) => [at.toLocaleDateString('sv')]],
+])('a node outside UTC refuses an index that calls %s, but a client does not', async (method, of) => {
+  inZone(0, -60);
+  expect(by(of)).not.toThrow();
+  await expect(startRows(by(of), ['1'])).rejects.toThrow(
+    new RegExp(`the index tasks.by calls ${method}, .*toZonedDateTimeISO`),
+  );
+});
+
+test('a node in UTC accepts an index by the local day', async () => {
+  inZone(0, 0);
+  await (
+    await startRows(
+      by(({ at }) => [at.toDateString()]),
+      ['1'],
+    )
+  ).expectHealthy();
+});
+
+test('a node outside UTC accepts an index that names its time zone', async () => {
+  inZone(300, 240);
+  const named = by(({ at }) => [
+    at.getUTCDate(),
+    at.toLocaleDateString('sv', { timeZone: 'Europe/Paris' }),
+    at.toTemporalInstant().toZonedDateTimeISO('Europe/Paris').toPlainDate(),
+  ]);
+  await (await startRows(named, ['1'])).expectHealthy();
 });
