@@ -7,7 +7,7 @@ import { toTypedJson } from '@raft/service/internal';
 import { describe, expect, test } from 'vitest';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { callWithLines } from '../src/commands/call-lines.js';
-import type { AppClient } from '../src/connection/connections.js';
+import type { Connection } from '../src/connection/connections.js';
 import type { CommonOptions } from '../src/flags/options.js';
 import { describeError, exitCodeOf } from '../src/output/exit-codes.js';
 
@@ -16,25 +16,29 @@ interface Setup {
   readonly skip?: number;
   readonly signal?: AbortSignal;
   /** Runs before each call is applied, and may fail it. */
-  onCall?(number: number, options: Required<CallOptions>): unknown;
+  onCall?(number: number, options: Required<CallOptions>, values: unknown[]): unknown;
+  /** The `stateMachineVersion` in the status of each of the servers `a` and `b`. */
+  versionOf?(server: string): unknown;
 }
 
 /** Imports through a fake client. `error` is what `--output json` prints. */
-async function run(input: string | Buffer, { batch = 2, skip = 0, signal, onCall }: Setup = {}) {
+async function run(input: string | Buffer, { batch = 2, skip = 0, signal, onCall, versionOf }: Setup = {}) {
   const file = join(temporaryDirectory(), 'input');
   writeFileSync(file, input);
   const batches: unknown[][] = [];
   let calls = 0;
   const app = {
     async propose(command: Uint8Array, options: Required<CallOptions>) {
-      await onCall?.(++calls, options);
-      batches.push(structuredCodec<[string, unknown[]]>().decode(command)[1]);
+      const [, values] = structuredCodec<[string, unknown[]]>().decode(command);
+      await onCall?.(++calls, options, values);
+      batches.push(values);
       return Buffer.from('{}');
     },
   };
+  const client = { status: async (server: string) => ({ stateMachineVersion: await versionOf?.(server) }) };
   const error = await callWithLines(
     { command: 'call-lines', name: 'insert', args: [], file, batch, skip },
-    app as unknown as AppClient,
+    { app: () => app, client, attempts: { responded: new Set(['a', 'b']) } } as unknown as Connection,
     { output: 'text' } as CommonOptions,
     { stdout: expect.unreachable as never, warn: expect.unreachable, ...(signal && { interrupted: () => signal }) },
   ).then(
@@ -66,6 +70,22 @@ test('accepts every number that keeps its digits', async () => {
   expect(batches).toEqual([[[1.1, 1000, -0, 0, 6.02e23, 1234567890123456800, 0.1 + 0.2, 5e-324]]]);
 });
 
+test.each([
+  ['0.10000000000000001', 0.1],
+  ['19.989999999999998437', 19.99],
+  ['-1.0000000000000001e+300', -1e300],
+  // The exact value ends with a 5, which C rounds to even.
+  ['8.0000152587890625', 8 + 2 ** -16],
+  ['0.50000381469726562', 0.5 + 2 ** -18],
+])('accepts %s as a longer spelling of %d', async (long, value) => {
+  expect(await run(long)).toEqual({ batches: [[value]], error: undefined });
+});
+
+test('reads tokens that cross the slices of a long line', async () => {
+  const item = Array.from({ length: 20_000 }, (_, at) => [at + 0.5, `"${at}`]);
+  expect((await run(JSON.stringify(item))).batches).toEqual([[item]]);
+});
+
 test('ends a batch before it exceeds 1 MiB, and sends a larger line alone', async () => {
   const lines = [100_000, 100_000, 100_000, 100_000, 400_000, 1].map((length) => `"${'界'.repeat(length)}"\n`);
   const { batches } = await run(lines.join(''), { batch: 1000 });
@@ -83,6 +103,9 @@ describe('an invalid line', () => {
     ['{"amount":12345678901234567.89}', 'would become 12345678901234568'],
     ['{"id":-9007199254740993}', 'too large for an exact number'],
     ['0.1234567890123456789', 'too precise for an exact number'],
+    ['90071992547409.91', 'would become 90071992547409.9'],
+    ['1152921504606846976', 'would become 1152921504606847000'],
+    ['1e-999', 'would become 0'],
     ['1e999', 'would become Infinity'],
     ['{"a":1,"a":2}', 'has the field "a" twice'],
     ['{"key":', 'is not valid JSON'],
@@ -117,6 +140,7 @@ test.each<[string, string | Buffer, string]>([
   ['UTF-16 without a byte order mark', Buffer.from('1\n', 'utf16le'), 'save it as UTF-8'],
   ['indented JSON', '[\n  1\n]\n', 'each line must be one JSON value'],
   ['an endless line', `"${'x'.repeat(2 ** 24)}`, 'line 1 is longer than the limit'],
+  ['an endless array', `["${'x'.repeat(2 ** 24)}`, 'the line is an array'],
 ])('rejects %s', async (_, input, message) => {
   expect(await run(input)).toMatchObject({ batches: [], error: usage(message) });
 });
@@ -124,6 +148,64 @@ test.each<[string, string | Buffer, string]>([
 test('accepts a --skip up to the last line', async () => {
   expect(await run('1\n2\n', { skip: 2 })).toEqual({ batches: [], error: undefined });
   expect((await run('1\n2\n', { skip: 3 })).error).toMatchObject(usage('--skip 3 is beyond the input'));
+});
+
+describe('a rejected batch', () => {
+  const numbers = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+  const rows = { active: 1, replicate: 'rows' };
+  const rejecting = (isBad: (values: unknown[]) => boolean): Setup => ({
+    batch: 7,
+    versionOf: () => rows,
+    onCall: async (_number, _options, values) => isBad(values) && Promise.reject(new CommandRejectedError('bad')),
+  });
+
+  test.each(numbers)('is halved until only line %d is left, and the lines before it are applied once', async (bad) => {
+    const { batches, error } = await run(
+      numbers.join('\n'),
+      rejecting((values) => values.includes(bad)),
+    );
+    expect(batches.flat()).toEqual(numbers.slice(0, bad - 1));
+    expect(error).toMatchObject({ skip: bad - 1, message: expect.stringContaining(`stopped at line ${bad} (`) });
+  });
+
+  test('does not stop the import if its halves succeed', async () => {
+    const result = await run(
+      numbers.join('\n'),
+      rejecting(({ length }) => length > 4),
+    );
+    expect(result).toEqual({
+      batches: [
+        [1, 2, 3, 4],
+        [5, 6, 7],
+        [8, 9],
+      ],
+      error: undefined,
+    });
+  });
+
+  test.each<[string, (isAfter: boolean, server: string) => object]>([
+    ['the version logs commands', () => ({ active: 1 })],
+    ['the cluster has switched to rows since', (isAfter) => (isAfter ? { ...rows, active: 2 } : { active: 1 })],
+    ['it has switched to commands and back', (isAfter) => ({ ...rows, active: isAfter ? 3 : 1 })],
+    ['one server has switched to commands', (isAfter, server) => (isAfter && server === 'b' ? { active: 2 } : rows)],
+    ['a server does not respond', (isAfter) => (isAfter ? Promise.reject(new TimeoutError('no response')) : rows)],
+  ])('is not sent again if %s', async (_, versionOf) => {
+    let isAfter = false;
+    const setup = {
+      ...rejecting(() => !isAfter && (isAfter = true)),
+      versionOf: (at: string) => versionOf(isAfter, at),
+    };
+    const message = expect.stringContaining('stopped at lines 1-7');
+    expect(await run(numbers.join('\n'), setup)).toMatchObject({ batches: [], error: { message } });
+  });
+
+  test('says that an array on the first line is one item', async () => {
+    const { error } = await run(
+      '[{"key":"a"},{"key":"b"}]',
+      rejecting(() => true),
+    );
+    expect(error).toMatchObject({ message: expect.stringContaining('the line is an array') });
+  });
 });
 
 describe('a failed call', () => {

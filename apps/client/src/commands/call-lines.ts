@@ -1,10 +1,10 @@
 import { RaftError } from '@raft/core';
 import { UsageError } from '@raft/cli/internal';
-import type { AppClient } from '../connection/connections.js';
+import type { Connection } from '../connection/connections.js';
 import type { CallLinesRequest } from '../flags/call-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import { openInput, stopSoonAfter, writeTimeoutMs } from '../input/import.js';
-import { LineReader } from '../input/lines.js';
+import { arrayAdvice, LineReader } from '../input/lines.js';
 import type { Batch } from '../input/lines.js';
 import { InputError } from '../input/text.js';
 import { exitCodeOf, exitCodes, NotDoneError, withContext } from '../output/exit-codes.js';
@@ -12,11 +12,12 @@ import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 import { describeResult, propose } from './call.js';
 import type { CommandContext } from './context.js';
+import { rowsVersion } from './rows-version.js';
 
 /** Sends one batch at a time, so that after a failure, the applied lines are a prefix of the input. */
 export async function callWithLines(
   { name, args, file, batch: maxLines, skip }: CallLinesRequest,
-  app: AppClient,
+  connection: Connection,
   options: CommonOptions,
   { interrupted, progress, stdout, warn }: Pick<CommandContext, 'interrupted' | 'progress' | 'stdout' | 'warn'>,
 ): Promise<Result> {
@@ -31,18 +32,35 @@ export async function callWithLines(
     warn(text);
     warnOnce = () => {};
   };
+  let firstVersion: number | undefined;
+  /** With rows, a rejected call has changed nothing, so its halves can be sent again until one line is left. */
+  async function send(batch: Batch): Promise<void> {
+    signal?.throwIfAborted();
+    state.pending = batch;
+    let response: Uint8Array | undefined;
+    try {
+      response = await propose({ name, args: [...args, batch.values] }, connection.app(), callOptions);
+    } catch (error) {
+      const isRejected = error instanceof RaftError && error.code === 'RAFT_COMMAND_REJECTED';
+      if (!isRejected || batch.lines.length === 1 || firstVersion === undefined) throw error;
+      // The call may have run in a later version, which logs commands.
+      if ((await rowsVersion(connection, callOptions)) !== firstVersion) throw error;
+      state.pending = undefined;
+      for (const half of halvesOf(batch)) await send(half);
+      return;
+    }
+    state.pending = undefined;
+    state.skip = batch.lines.at(-1)!;
+    state.lines += batch.lines.length;
+    calls++;
+    const text = describeResult(response, options, warnOnce);
+    if (text !== undefined) await stdout(text);
+  }
   const ticker = setInterval(() => progress?.(`${state.lines} lines${input.share()}`), 1000);
   try {
     for await (const batch of reader.batches(input.chunks)) {
-      signal?.throwIfAborted();
-      state.pending = batch;
-      const response = await propose({ name, args: [...args, batch.values] }, app, callOptions);
-      state.pending = undefined;
-      state.skip = batch.lines.at(-1)!;
-      state.lines += batch.lines.length;
-      calls++;
-      const text = describeResult(response, options, warnOnce);
-      if (text !== undefined) await stdout(text);
+      if (calls === 0) firstVersion = await rowsVersion(connection, callOptions);
+      await send(batch);
     }
   } catch (error) {
     throw explain(error, state, reader.line, signal?.aborted === true);
@@ -68,6 +86,14 @@ interface Progress {
   lines: number;
   /** The batch whose call has not succeeded. */
   pending: Batch | undefined;
+}
+
+function halvesOf({ values, lines }: Batch): Batch[] {
+  const middle = Math.ceil(lines.length / 2);
+  return [
+    { values: values.slice(0, middle), lines: lines.slice(0, middle) },
+    { values: values.slice(middle), lines: lines.slice(middle) },
+  ];
 }
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -99,6 +125,8 @@ function explain(
       inDoubt: { first, last },
     });
   }
+  const isRefused = error instanceof RaftError && /^RAFT_(COMMAND_REJECTED|INVALID_ARGUMENT)$/.test(error.code);
+  if (isRefused && last === 1 && Array.isArray(pending.values[0])) (error as Error).message += arrayAdvice;
   return withContext(error as Error, `stopped at ${range}${linesOfKey(error, pending)} (${advice})`, { skip });
 }
 

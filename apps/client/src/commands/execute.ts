@@ -17,10 +17,11 @@ import { watch } from './watch.js';
 /** Runs the request. Rejects with errors that `exitCodeOf` knows. */
 export async function execute(
   request: ServerRequest,
-  { client, app }: Connection,
+  connection: Connection,
   options: CommonOptions,
   context: CommandContext,
 ): Promise<Result> {
+  const { client, app } = connection;
   switch (request.command) {
     case 'get':
       return get(request, client, options);
@@ -58,7 +59,7 @@ export async function execute(
     case 'call':
       return call(request, app(), options, context);
     case 'call-lines':
-      return (await import('./call-lines.js')).callWithLines(request, app(), options, context);
+      return (await import('./call-lines.js')).callWithLines(request, connection, options, context);
     case 'tables':
       return (await import('../rows/index.js')).listTables(client, options);
     case 'rows':

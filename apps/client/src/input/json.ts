@@ -18,6 +18,8 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 const maxWordLength = 64;
 /** Fits any row of a table. */
 const maxDepth = 256;
+/** The tokens of a text take many times its memory, so they are produced for one slice at a time. */
+const sliceLength = 65_536;
 
 /** Splits text, which arrives in arbitrary pieces with `\n` line endings, into tokens. The caller bounds its length. */
 export class Tokenizer {
@@ -80,13 +82,19 @@ export function unexpected({ text }: Token, expected: string): InputError {
 /** Parses a text that is exactly one value. Throws {@link InputError}. */
 export function parseJson(text: string): unknown {
   const tokenizer = new Tokenizer();
-  const tokens = tokenizer.push(text).concat(tokenizer.end());
-  const parser = parseValue(tokens[0]!);
-  let [step, at] = [parser.next(), 1];
-  // The parser throws at the last token, which is empty.
-  while (step.done !== true) step = parser.next(tokens[at++]!);
-  if (tokens[at]!.text !== '') throw unexpected(tokens[at]!, 'nothing after the value');
+  const parser = parseWhole();
+  let step = parser.next();
+  for (let at = 0; at < text.length; at += sliceLength)
+    for (const token of tokenizer.push(text.slice(at, at + sliceLength))) parser.next(token);
+  for (const token of tokenizer.end()) step = parser.next(token);
   return step.value;
+}
+
+function* parseWhole(): Parser<unknown> {
+  const value = yield* parseValue(yield);
+  const last = yield;
+  if (last.text !== '') throw unexpected(last, 'nothing after the value');
+  return value;
 }
 
 /** Parses the value that begins with `first`. `mayRound` is for numbers that are never stored or sent. */
@@ -109,10 +117,23 @@ export function* parseValue(first: Token, mayRound = false, depth = 0): Parser<u
 function requireExact(text: string, value: number): void {
   const printed = String(value);
   if (printed === text || (Number.isFinite(value) && digitsOf(printed) === digitsOf(text))) return;
+  if (isLongSpelling(text, value)) return;
   const problem = Math.abs(value) > Number.MAX_SAFE_INTEGER ? 'large' : 'precise';
   throw new InputError(
     `has ${text}, which is too ${problem} for an exact number and would become ${printed}; write it as a JSON string`,
   );
+}
+
+/**
+ * Databases and `%.17g` print a double with 17 or more digits, such as 0.10000000000000001 for 0.1. Some round a tie down. An
+ * integer is more likely an id, which must print as it was written.
+ */
+function isLongSpelling(text: string, value: number): boolean {
+  if (!/[.e]/i.test(text) || !Number.isFinite(value)) return false;
+  const digits = digitsOf(text);
+  const length = Math.max(17, digits.length);
+  const truncated = digitsOf(digitsOf(value.toPrecision(100)).slice(0, length));
+  return digits === digitsOf(value.toPrecision(length)) || digits === truncated;
 }
 
 const digitsOf = (number: string): string => number.replaceAll(/e.*|\D/gi, '').replaceAll(/^0+|0+$/g, '');

@@ -7,6 +7,10 @@ const maxBatchBytes = 1024 * 1024;
 /** The longest row that a server prints. */
 const maxLineLength = 16 * 1024 * 1024;
 
+/** For a line that fails and is an array, as `JSON.stringify` writes a whole table. */
+export const arrayAdvice: string =
+  "; the line is an array, which counts as one item; to import its elements, convert the file with jq -c '.[]'";
+
 export interface Batch {
   readonly values: unknown[];
   /** The line of each value, from 1. */
@@ -70,8 +74,10 @@ async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<strin
   for await (const text of textOf(chunks)) {
     const lines = text.split('\n');
     lines[0] = partial + lines[0];
-    if (lines[0].length > maxLineLength)
-      throw new InputError(`is longer than the limit of ${maxLineLength} characters`);
+    if (lines[0].length > maxLineLength) {
+      const advice = lines[0].startsWith('[') ? arrayAdvice : '';
+      throw new InputError(`is longer than the limit of ${maxLineLength} characters${advice}`);
+    }
     partial = lines.pop()!;
     yield lines;
   }
