@@ -7,15 +7,17 @@ import type { Pipe, PipeEvents, PipeTransportOptions } from '@raft/net';
 import { WebSocket, WebSocketServer } from 'ws';
 
 export interface WebSocketTransportOptions extends PipeTransportOptions {
-  /** An existing HTTP server to attach to. The caller makes it listen. Requires `clusterToken`. Default: a new server on `listen`. */
+  /** An existing HTTP server to attach to. The caller makes it listen. Requires `auth` or `clusterToken`. Default: a new server on `listen`. */
   readonly server?: Server;
 }
 
 /** Sends Raft messages over WebSockets, at the path `/raft`. */
 export function webSocketTransport({ server, ...options }: WebSocketTransportOptions): Transport {
   // `listen` does not show who can reach an existing server.
-  if (server && !options.clusterToken && options.insecure !== true) {
-    throw new InvalidArgumentError('cannot share an HTTP server: anyone could connect as a peer; set clusterToken');
+  if (server && !options.auth && !options.clusterToken && options.insecure !== true) {
+    throw new InvalidArgumentError(
+      'cannot share an HTTP server: anyone could connect as a peer; set auth or clusterToken',
+    );
   }
   return pipeTransport(options, {
     connect: (address, events) => pipeOf(new WebSocket(`ws://${address}/raft`, { perMessageDeflate: false }), events),

@@ -7,7 +7,6 @@ export { encodeEnvelopeParts, envelopeBytes, PROTOCOL_VERSION, RELEASE } from '.
 export { decodeHello, decodeHelloReply, encodeHello, encodeHelloReply } from './hello.js';
 export type { GroupIdentity, Hello, HelloReply, PeerAddress } from './hello.js';
 export { SharedEntries } from './shared-entries.js';
-export { isToken } from './token.js';
 export {
   allocate,
   allocatePooled,

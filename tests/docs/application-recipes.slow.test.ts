@@ -152,9 +152,8 @@ recipe('the service of the tutorial starts with tokens, and survives the replace
   const [tutorial, security] = ['docs/library/running-a-service.md', 'docs/operations/security.md'];
   const [operator, ...machines] = [network.add(), ...three.map((at) => network.add(`host-${at + 1}`))];
   const fileOf = (name: string): string => blockOf(tutorial, name).replaceAll(/127\.0\.0\.1:702(\d)/g, 'host-$1:7001');
-  let server = `${inlineCode(security, 'import { tokens')}\n${fileOf('server.ts')}`;
-  server = edit(server, 'transport: tcpTransport', 'transport');
-  server = edit(server, 'service: nodeService', inlineCode(security, 'service: '));
+  let server = `${inlineCode(security, 'import { auth')}\n${fileOf('server.ts')}`;
+  server = edit(server, 'service: nodeService', 'auth, service: nodeService');
   await operator.run(blockWith(security, 'for name in'));
   operator.write('v1.ts', fileOf('v1.ts'));
   operator.write('auth.ts', blockOf(security, 'auth.ts'));

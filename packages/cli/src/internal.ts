@@ -1,6 +1,6 @@
 /** @internal Shared by raft-server, raft-cluster and raft-client, which bundle it with yargs. */
 export { describeDuplicate, openFileBudget, parsePeer, splitList } from '@raft/net/internal';
-export { isToken } from '@raft/proto/internal';
+export { isToken } from '@raft/core/internal';
 export { readCertificates, readKey } from './certificates/pem.js';
 export { commandFor, startCommand } from './command.js';
 export type { Start } from './command.js';

@@ -71,8 +71,9 @@ export function createNode<
       );
   },
 ): CreatedNode<Command, Result, Query, Answer, Machine>;
-export function createNode(given: { readonly stateMachine: unknown }): object {
+export function createNode(given: { readonly stateMachine: unknown; readonly auth?: unknown }): object {
   warnOfMisspeltOptions<object>(given, optionNames);
+  if (given.auth !== undefined) throw new InvalidArgumentError('createNode does not support auth; use startNode');
   const options = isFactory(given.stateMachine) ? { ...given, stateMachine: instanceOf(given.stateMachine) } : given;
   return new Node(options as RaftNodeOptions<unknown, unknown, unknown, unknown>);
 }

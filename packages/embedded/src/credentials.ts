@@ -1,9 +1,8 @@
 import { InvalidArgumentError } from '@raft/core';
-import type { Logger } from '@raft/core';
+import type { ClientTokens, Logger } from '@raft/core';
+import { tokenLookup } from '@raft/core/internal';
 import type { TlsConfig } from '@raft/net';
 import { describeOpenPort, isLocalOnly, TlsIdentity } from '@raft/net/internal';
-import { tokenLookup } from './client-tokens.js';
-import type { ClientTokens } from './client-tokens.js';
 
 interface Credentials {
   readonly clusterTokens: readonly string[] | undefined;
@@ -46,7 +45,7 @@ export function checkCredentials(
       throw new InvalidArgumentError(
         'clientTokens requires clusterToken or tls: otherwise anyone can connect as a peer',
       );
-    tokenLookup(clientTokens ?? {}, '');
+    tokenLookup(clientTokens ?? {});
   }
   const warn = (message: string): void => logger('warn', message, { event: 'unprotected_port' });
   if (hasToken) {

@@ -30,6 +30,7 @@ type FramedOptions = NetworkTransportOptions &
 
 /** Implements everything but the framing. A subclass supplies a {@link Dialer} and accepts connections. */
 export abstract class FramedTransport extends NetworkTransport implements Transport {
+  readonly usesAuth: boolean;
   protected readonly dialer: Dialer;
   protected readonly inbound: InboundConnections;
   protected readonly isValidToken: TokenOptions['isValidToken'];
@@ -40,7 +41,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   readonly #loopbackName: LoopbackName;
   readonly #copyCheck: CopyCheck;
 
-  /** Without `onCall`, client handshakes are rejected. */
+  /** Pass the result of `withAuth`. Without `onCall`, client handshakes are rejected. */
   constructor(options: FramedOptions, dialer: Dialer, onCall?: CallHandler) {
     if (dialer.tls?.requiresCertificate === false) checkTokenAuth(options);
     const dialPeer = inLanes((address, hello, events) =>
@@ -55,6 +56,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
       }),
     );
     super(options, dialer.limits, dialPeer);
+    this.usesAuth = options.auth !== undefined;
     this.dialer = dialer;
     this.exposure = new Exposure(options, dialer.tls, this.logger);
     this.exposure.checkPeers(options.clusterToken);

@@ -56,3 +56,4 @@ export { maxBytesPerIteration, ServedClient } from './server/served-client.js';
 export type { ClientContext } from './server/served-client.js';
 export { isStranger, maxStrangerBytes, strangerIdleMs } from './server/unauthenticated.js';
 export { WaitingCalls } from './server/waiting-calls.js';
+export { withAuth } from './security/node-auth.js';

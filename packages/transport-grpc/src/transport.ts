@@ -2,7 +2,7 @@ import { systemClock } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
 import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
-import { FramedTransport, memberOptions, TlsIdentity } from '@raft/net/internal';
+import { FramedTransport, memberOptions, TlsIdentity, withAuth } from '@raft/net/internal';
 import type { Hello } from '@raft/proto/internal';
 import { fileDescriptors } from '@raft/proto/internal/descriptors';
 import type { FileDescriptor } from '@raft/proto/internal/descriptors';
@@ -78,7 +78,7 @@ export interface GrpcTransport extends Transport {
  * ```
  */
 export function grpcTransport(options: GrpcTransportOptions): GrpcTransport {
-  return new Grpc(options);
+  return new Grpc(withAuth(options));
 }
 
 class Grpc extends FramedTransport implements GrpcTransport {

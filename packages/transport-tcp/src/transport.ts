@@ -2,7 +2,7 @@ import { systemClock } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
 import type { Address, CallHandler, Connector, Transport } from '@raft/core';
 import type { NetworkTransportOptions, PipeListener, TlsConfig, TokenOptions, TransportStats } from '@raft/net';
-import { ConnectionAdmission, FramedTransport, listen, memberOptions, TlsIdentity } from '@raft/net/internal';
+import { ConnectionAdmission, FramedTransport, listen, memberOptions, TlsIdentity, withAuth } from '@raft/net/internal';
 import { tcpConnector } from './connector.js';
 import { TcpInbound } from './inbound.js';
 import { withDefaults } from './limits.js';
@@ -52,7 +52,7 @@ const spareConnections = 256;
  * ```
  */
 export function tcpTransport(options: TcpTransportOptions): TcpTransport {
-  return new Tcp(options);
+  return new Tcp(withAuth(options));
 }
 
 class Tcp extends FramedTransport implements TcpTransport {

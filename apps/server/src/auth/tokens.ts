@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { KvRole, KvTokens } from '@raft/kv';
 import { startCommand } from '@raft/cli/internal';
-import { findToken, hashToken } from '@raft/service/internal';
+import { findToken, hashToken } from '@raft/core/internal';
 import { UsageError } from '../usage-error.js';
 
 export const roles: readonly KvRole[] = ['read', 'write', 'admin'];

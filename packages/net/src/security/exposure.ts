@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import type { Address, CallHandler, Logger } from '@raft/core';
 import { checkOptional } from '@raft/core/internal';
+import type { NetworkTransportOptions } from '../network-transport.js';
 import type { TokenOptions } from '../server/unauthenticated.js';
 import type { ClusterToken } from './cluster-secret.js';
 import type { TlsIdentity } from './tls-identity.js';
@@ -39,11 +40,12 @@ export class Exposure {
   readonly #listen: Address;
   readonly #needsTokens: boolean;
   readonly #hasTokenCheck: boolean;
+  readonly #hasAuth: boolean;
   readonly #hasOptionalTls: boolean;
   readonly #logger: Logger;
   #hasWarned = false;
 
-  constructor(options: TokenOptions & { readonly listen: Address }, tls: TlsIdentity | undefined, logger: Logger) {
+  constructor(options: TokenOptions & NetworkTransportOptions, tls: TlsIdentity | undefined, logger: Logger) {
     checkOptional('insecure', options.insecure, 'boolean');
     this.#listen = options.listen;
     this.#logger = logger;
@@ -51,18 +53,23 @@ export class Exposure {
     const requiresCertificate = tls?.requiresCertificate === true && !tls.isOptional;
     this.#needsTokens = options.insecure !== true && !requiresCertificate && !isLocalOnly(options.listen);
     this.#hasTokenCheck = Boolean(options.isValidToken);
+    this.#hasAuth = options.auth !== undefined;
   }
 
   /** Throws {@link InvalidArgumentError} if anyone could connect as a peer. */
   checkPeers(token: ClusterToken | undefined, credentials = 'clusterToken or tls'): void {
     if (!this.#needsTokens || (token && token.optional !== true)) return;
     const risk = 'connect as a peer and change all data';
-    if (token) this.#warn(risk, 'clusterToken.optional');
-    else this.#refuse(risk, `set the transport's ${credentials}`);
+    if (token) this.#warn(risk, this.#hasAuth ? 'auth.insecure' : 'clusterToken.optional');
+    else this.#refuse(risk, `pass auth to startNode, set the transport's ${credentials}`);
   }
 
   /** Throws {@link InvalidArgumentError} if a call handler or a unary service would serve anyone. */
   checkClients({ checksTokens }: Pick<CallHandler, 'checksTokens'>): void {
+    if (this.#hasAuth && checksTokens !== true)
+      throw new InvalidArgumentError(
+        'cannot serve clients: the node has auth, but a service does not set checksTokens',
+      );
     // The transport cannot look into a custom handler. An application that sets `isValidToken` must reject other clients.
     if (!this.#needsTokens || (checksTokens ?? this.#hasTokenCheck)) return;
     this.#refuse(

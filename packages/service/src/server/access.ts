@@ -1,21 +1,5 @@
-import { type Caller, RaftError } from '@raft/core';
-import { bindContext, requireSync } from '@raft/core/internal';
-
-/** A client's access level. Each role includes the permissions of the roles listed before it. */
-export type ClientRole = 'read' | 'write' | 'admin';
-
-const roles: readonly ClientRole[] = ['read', 'write', 'admin'];
-
-/** The permissions of a token. Connections cache this object, so `role` must always reflect the current role. */
-export interface Grant {
-  /** The name of the token, for logs and errors. */
-  readonly name: string;
-  /** Undefined once the token is revoked. */
-  readonly role: ClientRole | undefined;
-}
-
-/** Returns the grant for a token, or undefined if the token is unknown. */
-export type Tokens = (token: string) => Grant | undefined;
+import { type Caller, type ClientRole, type Grant, RaftError, type Tokens } from '@raft/core';
+import { bindContext, requireSync, roles } from '@raft/core/internal';
 
 /** Who may send one type of request. */
 export interface Permission {

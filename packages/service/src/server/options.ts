@@ -1,7 +1,6 @@
-import { type Connector, InvalidArgumentError, type Logger } from '@raft/core';
+import { type Connector, InvalidArgumentError, type Logger, type Tokens } from '@raft/core';
 import { checkFlag, checkInteger, checkObject, checkOptional, checkType } from '@raft/core/internal';
 import type { ServerStatus } from '../status.js';
-import type { Tokens } from './access.js';
 
 export interface ServiceOptions {
   /** Timeout in milliseconds for requests that do not specify one. Default: 5000. */

@@ -2,7 +2,7 @@ import type { RaftNodeOptions } from './options.js';
 
 /** All options of {@link createNode}, plus those that {@link startNode} adds. The type keeps the list complete. */
 export const optionNames: Readonly<
-  Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'advertise' | 'service', true>
+  Record<keyof RaftNodeOptions<never, never, never, never> | 'listen' | 'advertise' | 'service' | 'auth', true>
 > = {
   id: true,
   clusterId: true,
@@ -12,6 +12,7 @@ export const optionNames: Readonly<
   listen: true,
   advertise: true,
   service: true,
+  auth: true,
   stateMachine: true,
   bootstrap: true,
   bootstrapFromClock: true,
