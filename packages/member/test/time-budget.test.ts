@@ -12,7 +12,7 @@ async function start() {
   const app = defineStateMachine({
     initial: {},
     commands: {},
-    queries: { page: () => (clock.work(1), ++counts.runs > 0) },
+    queries: { page: () => (clock.work(1), ++counts.runs > 0), time: () => (counts.runs++, Date.now()) },
   });
   const node = await clock.done(
     startNode({
@@ -46,4 +46,12 @@ test("the application's queued subscriptions share a run", async () => {
   for (let viewer = 0; viewer < 1000; viewer++) node.subscribe(new AppCall(['page']), () => results++);
   await clock.until(() => results === 1000, 'every viewer has a result');
   expect(counts.runs).toBeLessThan(60);
+});
+
+test("reruns a subscription to an application's query that reads the clock", async () => {
+  const { clock, counts, node } = await start();
+  node.subscribe(new AppCall(['time']), () => {});
+  const startedAt = clock.now();
+  await clock.until(() => counts.runs === 3, 'the query has run again twice');
+  expect(clock.now() - startedAt).toBe(2000);
 });
