@@ -106,6 +106,15 @@ it('shows keys, field names, values and parameters only as text', async () => {
   expect(unescape(list.text)).toContain(String.raw`<td>"\"'><i>\u202e\u001b&lt;"</td>`);
 });
 
+it('names the types that JSON lacks', async () => {
+  const { put, get } = await serve({ tokens, showRows: true });
+  const row = { city: '5', 'a/b': 5n, log: [new Date(0)] };
+  await put(['bob'], row);
+  expect(unescape((await get('?table=users')).text)).toContain('<td>"5"</td><td>"5" <small>bigint</small></td>');
+  const page = unescape((await get('?table=users&key=bob')).text);
+  expect(page).toMatch(/"1970-01-01T00:00:00.000Z".*\/row\/log\/0: Date/s);
+});
+
 it('searches an index for a plain value, as a string or else as a number', async () => {
   const { put, get } = await serve({ tokens, showRows: true });
   const cities = { mail: 'ada@example.com', code: '75001', number: 30, zeros: '030', bracket: '[x' };

@@ -142,6 +142,32 @@ it.each([
   }
 });
 
+it.each([
+  ['rows', 'line 3 (applied 2 lines; continue with --skip 2)', {}],
+  ['commands', 'lines 1-4 (nothing was applied before)', undefined],
+] as const)('names the rejected lines of an import with %s', async (mode, where, first) => {
+  const { node, run } = await started(define(undefined, mode));
+  const lines = ['a', 'b', null, 'd'].map((key) => JSON.stringify({ key, row: {} }));
+  expect(await run('call put --lines', lines.join('\n'))).toEqual(failed(1, `stopped at ${where}`));
+  expect([await node.read(['get', 'a']), await node.read(['get', 'd'])]).toEqual([first, undefined]);
+});
+
+it('passes and prints values of the types that --types names', async () => {
+  const { run } = await started();
+  const cases = [
+    ['bigint', '5', '5n'],
+    ['Date', '2027-01-04T13:00+01:00', '2027-01-04T12:00:00.000Z'],
+    ['Buffer', 'AQEB'.repeat(20), `<Buffer${' 01'.repeat(60)}>`],
+    ['Temporal.Instant', '2027-01-04T13:00+01:00', 'Temporal.Instant <2027-01-04T12:00:00Z>'],
+    ['Temporal.PlainDateTime', '2027-01-04 13:00', 'Temporal.PlainDateTime <2027-01-04T13:00:00>'],
+    ['Temporal.PlainTime', '13:00:00.500', 'Temporal.PlainTime <13:00:00.5>'],
+  ];
+  const column = (at: number): string[] => cases.map((each) => each[at]!);
+  expect(await run(['call', 'echo', ...column(1), '--types', column(0).join()])).toEqual(
+    printed(`[\n  ${column(2).join(',\n  ')}\n]`),
+  );
+});
+
 it('passes the result of a query to a command unchanged', async () => {
   const { node, run } = await started(define(structuredCodec()));
   await node.propose(['put', [{ key: 'ada', row: unusual }]]);
@@ -150,8 +176,8 @@ it('passes the result of a query to a command unchanged', async () => {
   deepStrictEqual(await node.read(['get', 'copy']), unusual);
 });
 
-it('refuses a Date with the default codec', async () => {
-  const { node, run } = await started();
+it('refuses a Date for logged commands without a codec', async () => {
+  const { node, run } = await started(define(undefined, 'commands'));
   const line = '{"key":"ada","row":{"at":"2001-09-09T01:46:40.000Z"},"$types":{"/row/at":"Date"}}';
   expect(await run('call put --lines', line)).toEqual(failed(2, 'Date'));
   expect(await node.read(['get', 'ada'])).toBeUndefined();

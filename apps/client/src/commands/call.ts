@@ -1,3 +1,4 @@
+import buffer from 'node:buffer';
 import { inspect } from 'node:util';
 import { RaftError, structuredCodec } from '@raft/core';
 import type { CallOptions } from '@raft/core';
@@ -8,6 +9,7 @@ import type { AppClient, Connection } from '../connection/connections.js';
 import type { FunctionCall } from '../flags/call-request.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
+import { temporalClasses } from '../input/temporal.js';
 import { exitCodes, NotDoneError, withContext } from '../output/exit-codes.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
@@ -15,6 +17,13 @@ import type { CommandContext } from './context.js';
 
 const hintTimeoutMs = 500;
 const untruncated = { depth: null, maxArrayLength: null, maxStringLength: null };
+
+// `inspect` has no options for these. It would shorten a Buffer, and print a Temporal value as an empty object.
+buffer.INSPECT_MAX_BYTES = Infinity;
+for (const [type, { prototype }] of temporalClasses)
+  Reflect.set(prototype, inspect.custom, function (this: { toString(): string }) {
+    return `${type} <${this.toString()}>`;
+  });
 
 /** Both built-in codecs decode what `structuredCodec` writes, which is plain JSON wherever that is exact. */
 const encode = ({ name, args }: FunctionCall): Uint8Array => structuredCodec().encode([name, ...args]);

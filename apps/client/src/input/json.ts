@@ -132,6 +132,7 @@ function isLongSpelling(text: string, value: number): boolean {
   if (!/[.e]/i.test(text) || !Number.isFinite(value)) return false;
   const digits = digitsOf(text);
   const length = Math.max(17, digits.length);
+  // oxlint-disable-next-line oxc/number-arg-out-of-range -- The limit has been 100 since ES2018.
   const truncated = digitsOf(digitsOf(value.toPrecision(100)).slice(0, length));
   return digits === digitsOf(value.toPrecision(length)) || digits === truncated;
 }

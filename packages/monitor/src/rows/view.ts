@@ -174,20 +174,34 @@ function forms({ name, indexes }: TableInfo, { key, from, index, match }: Search
 }
 
 function singleRow({ items: [item] }: Listing): Markup | undefined {
-  return item && html`<pre>${JSON.stringify(item.row, undefined, 2)}</pre>`;
+  const types = Object.entries(typesOf(item)).map(([pointer, type]) => html`<small>${pointer}: ${type}</small><br />`);
+  return (
+    item &&
+    html`<pre>${JSON.stringify(item.row, undefined, 2)}</pre>
+      ${types}`
+  );
 }
+
+/** The types of the values that JSON shows as strings or arrays, by JSON Pointer. */
+const typesOf = (item: object | undefined): Readonly<Record<string, string>> =>
+  (item as { $types?: Record<string, string> } | undefined)?.$types ?? {};
 
 function rowList({ items }: Listing, search: Search): Markup {
   const hint = search.match !== undefined && ' A search matches the exact value of the index, including its case.';
   if (items.length === 0) return html`<p>No rows.${hint}</p>`;
   const columns = columnsOf(items.map(({ row }) => row));
-  const lines = items.map(({ key, row }) => {
+  const lines = items.map((item) => {
+    const { key, row } = item;
     const link = html`<a href="${urlOf({ table: search.table, key: formatKey(key) })}">${formatKey(key)}</a>`;
     const fields = new Map(columns && Object.entries(row as object));
     const values = columns?.map((name) => fields.get(name) as unknown) ?? [row];
+    const pointers = columns?.map((name) => `/row/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`) ?? ['/row'];
+    const labels = pointers
+      .map((pointer) => typesOf(item)[pointer])
+      .map((type) => type && html` <small>${type}</small>`);
     return html`<tr>
       <th scope="row">${link}</th>
-      ${values.map((value) => html`<td>${shorten(JSON.stringify(value) ?? '')}</td>`)}
+      ${values.map((value, at) => html`<td>${shorten(JSON.stringify(value) ?? '')}${labels[at]}</td>`)}
     </tr>`;
   });
   return html`<div role="region" aria-label="Rows" tabindex="0">

@@ -1,3 +1,4 @@
+import { structuredCodec } from '@raft/core';
 import type { Page } from '@raft/core';
 import { protoRequest } from '../wire/request.js';
 import type { RowsQuery, TableList } from '../wire/rows.js';
@@ -17,7 +18,8 @@ export async function fetchRows(
 }
 
 async function call(client: ClusterClient, query: RowsQuery): Promise<unknown> {
-  const encode = protoRequest({ rows: { json: JSON.stringify(query) } });
+  const given = Object.fromEntries(Object.entries(query).filter(([, value]) => value !== undefined));
+  const encode = protoRequest({ rows: { json: new TextDecoder().decode(structuredCodec().encode(given)) } });
   const { json } = await dispatcherOf(client).call({ type: 'rows', encode, kind: 'read', needsUpgrade: true }, {});
   return JSON.parse(json);
 }

@@ -31,7 +31,7 @@ export function toTypedJson(envelope: object, maxLength = Infinity): string | un
     const original = this[key];
     hasOwnField ||= key === '$types' && !('$types' in envelope);
     const type = original === undefined && !(key in this) ? 'hole' : typeOf(original);
-    const plain = plainOf(original, each);
+    const plain = type === 'Temporal.Duration' ? exactDuration(original as Duration) : plainOf(original, each);
     const isHolder = typeof plain === 'object' && plain !== null;
     if (type === undefined && !isHolder) return plain;
     const pointer = holders.length === 0 ? '' : `${holders.at(-1)!.pointer}/${escapeStep(key)}`;
@@ -45,6 +45,16 @@ export function toTypedJson(envelope: object, maxLength = Infinity): string | un
     : `${text.slice(0, -1)},"$types":${JSON.stringify(Object.fromEntries(types))}}`;
 }
 
+type Duration = Readonly<Record<string, number>> & { toJSON(): string };
+
+/** The text of a duration carries units below a second over, so that 1,500 ms would come back as 1 s and 500 ms. */
+function exactDuration(duration: Duration): unknown {
+  const small = ['milliseconds', 'microseconds', 'nanoseconds'];
+  if (small.every((unit) => Math.abs(duration[unit]!) < 1000)) return duration.toJSON();
+  const units = ['years', 'months', 'weeks', 'days', 'hours', 'minutes', 'seconds', ...small];
+  return Object.fromEntries(units.filter((unit) => duration[unit] !== 0).map((unit) => [unit, duration[unit]]));
+}
+
 const escapeStep = (key: string): string => key.replaceAll('~', '~0').replaceAll('/', '~1');
 
 /** Returns undefined for a value that JSON holds exactly. With a custom codec, the type can be any class. */
@@ -54,5 +64,7 @@ function typeOf(value: unknown): string | undefined {
   if (typeof value !== 'object') return typeof value;
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype || prototype === Array.prototype) return undefined;
+  const tag: unknown = Reflect.get(value, Symbol.toStringTag);
+  if (typeof tag === 'string' && tag.startsWith('Temporal.')) return tag;
   return prototype === null ? 'null-prototype' : prototype.constructor.name;
 }
