@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { type BackupInfo, InvalidArgumentError, StorageError, systemClock } from '@raft/core';
-import { BackupCheck, keyedApiOf, readHeader, readObjects, unframeSnapshot } from '@raft/core/internal';
+import { BackupCheck, keyedApiOf, readHeader, readObjects, readTypeLevel, unframeSnapshot } from '@raft/core/internal';
 import { splitSnapshot } from '@raft/service/internal';
 import { isCorrupt } from './errors.js';
 import { type Backup, pathOf } from './format.js';
@@ -62,7 +62,7 @@ async function readState(state: AsyncIterable<Uint8Array>, visitor: BackupVisito
   visitor.header?.(result);
   async function* tables(): AsyncGenerator<Uint8Array, void> {
     let isFirst = true;
-    for await (const chunk of body) {
+    for await (const chunk of (await readTypeLevel(body)).body) {
       if (isFirst && keyedApiOf(chunk) === 'defineObjects') throw noTables();
       isFirst = false;
       yield chunk;

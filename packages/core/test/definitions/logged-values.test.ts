@@ -69,7 +69,7 @@ describe.each([
     const t = await start(release());
     const failing: Code[] = [
       () => JSON.parse('{'),
-      (state) => void (state['at'] = new Date()),
+      (state) => void (state['at'] = new URL('a:b')),
       (state) => void Object.defineProperty(state, 'sum', { get: () => 1, enumerable: true, configurable: true }),
     ];
     const calls = failing.flatMap((fail) => [t.send(visit), t.send((state) => (visit(state), fail(state)))]);

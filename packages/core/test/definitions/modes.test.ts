@@ -211,6 +211,7 @@ test('a definition without a version lists $rows as a command, so that a release
     expect.stringMatching(/^\$parameters:/),
     '$rows',
     '$rows:0:values',
+    '$types:2',
     'add',
   ]);
 });

@@ -115,7 +115,7 @@ test('a frozen object stays frozen, but a frozen initial state can be changed', 
 });
 
 test.for<[RegExp, () => unknown]>([
-  [/^state\.it is a Date, which JSON cannot hold/, () => new Date(0)],
+  [/^state\.it is a RegExp, which the built-in codec cannot hold/, () => /x/],
   [/^state\.it\.a\[1\] is a function/, () => ({ a: [1, () => 1] })],
   [
     /^state\.it\.half is computed by a getter/,

@@ -48,7 +48,6 @@ test.each([
   [{ version: 1, alarm: { ...alarm, async run() {} } }, 'alarm.run is async'],
   [{ version: 1, commands: { $alarm() {} } }, 'reserved'],
   [{ version: 1, previous: single, codec: v8Codec() }, 'cannot change the codec'],
-  [{ version: 1, previous: defineStateMachine({ ...base, codec: structuredCodec() }) }, 'cannot change the codec'],
   [{ version: 1, previous: single, codec: jsonCodec }, 'cannot change the codec'],
   [
     { version: 1, previous: defineStateMachine({ ...base, codec: jsonCodec }), codec: v8Codec() },

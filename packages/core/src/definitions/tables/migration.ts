@@ -1,7 +1,9 @@
+import { findDifference } from '../../serializer/difference.js';
 import { isObject } from '../../serializer/objects.js';
 import { requireSync } from '../../util/callbacks.js';
 import { checkObject } from '../../util/check-arguments.js';
 import { copyAnyState } from '../format.js';
+import type { Format } from '../format.js';
 import { LazyRow } from '../keyed/sorted-map.js';
 import type { Guard, Item, Model } from '../model.js';
 import { itemsOf } from '../keyed/pairs.js';
@@ -44,6 +46,15 @@ function migrateRows(before: Schema, model: Model, items: readonly Item[], guard
   }
   return rows;
 }
+
+/** The migration of a table that has none, in a version with another built-in format. */
+export const keepRow =
+  (format: Format): ((row: object) => object) =>
+  (row: object): object => {
+    const difference = findDifference(row, format.copy(row, 'row'), 'row');
+    if (difference === undefined) return row;
+    throw new Error(`${difference}: convert it in migrate, or keep the codec and replicate of previous`);
+  };
 
 function rejectUnknownTable(): never {
   throw new Error(

@@ -133,7 +133,7 @@ test('a rejection leaves out only the parts of a property that the codec cannot 
   const issue: Row = { path: ['age'], pattern: /x/, minimum: 1n, nested: [new Error('too young')] };
   issue.self = issue;
   const { issues } = await causeOf(Object.assign(new Error('invalid'), { issues: [issue] }));
-  expect(issues).toEqual([{ path: ['age'], nested: [{ message: 'too young' }] }]);
+  expect(issues).toEqual([{ path: ['age'], minimum: 1n, nested: [{ message: 'too young' }] }]);
 });
 
 test('a rejection has at most 64 KiB of properties, and eight levels of causes', async () => {

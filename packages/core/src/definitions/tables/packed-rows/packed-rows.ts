@@ -46,7 +46,7 @@ export class PackedRows extends SortedPages<Slot> {
   /** Has only rows that are also in the pages, because `put` changes them in place. A restore or a bulk insert adds none. */
   #cache: RowCache<TableRow> | undefined;
 
-  /** Takes the previous version's `items`. A version can only add `structuredCodec()`, which encodes the old rows in the same way. */
+  /** Takes the previous version's `items`. Rows that the new version would encode differently come as migrations, not as records. */
   static adopt(items: SortedPages<TableRow>): PackedRows {
     const unwritten = (record: string): string => (record[0] === WRITTEN ? withFirst(',', record) : record);
     const slotOf = (item: TableRow): Slot => (item instanceof RecordView ? unwritten(item.record) : item);

@@ -1,0 +1,35 @@
+import { membersOf } from '../../../consensus/configuration.js';
+import type { Raft } from '../../../consensus/raft.js';
+import { CommandVersionError } from '../../../errors.js';
+import { TypeLevel } from '../../../serializer/type-levels.js';
+import { decodeTypeLevel } from '../../commands/command-names.js';
+import type { RunContext } from '../../machine/row-log.js';
+import type { ResolvedOptions } from '../../options/resolve-options.js';
+
+/** All commands wait this long at most, and only once for the same members in a term. */
+const MAX_REPORT_WAIT_MS = 1000;
+const RETRY_MS = 25;
+
+/**
+ * Returns `RunContext.requireTypes`, which a leader calls until the first use of a level has been applied. A member reports
+ * its level only when it has caught up, so the first command after a start or a join waits briefly before it is rejected.
+ */
+export function typeGate(host: { readonly options: ResolvedOptions; readonly raft: Raft }): RunContext['requireTypes'] {
+  let wait = { key: '', until: 0 };
+  return (level, command) => {
+    const { options, raft } = host;
+    const others = [...membersOf(raft.configuration)].filter((id) => id !== options.raft.id);
+    const lacking = others.filter((id) => decodeTypeLevel(raft.commandNamesOf(id)) < level).join(', ');
+    if (lacking === '') return undefined;
+    const [key, now] = [`${raft.term} ${level} ${lacking}`, options.clock.now()];
+    if (wait.key !== key) wait = { key, until: now + MAX_REPORT_WAIT_MS };
+    if (now < wait.until) return new Promise((resolve) => void options.clock.setTimer(now + RETRY_MS, resolve));
+    const [value, needed] =
+      level === TypeLevel.temporal
+        ? ['a Temporal value', 'this release of the library and with Temporal']
+        : ['a value such as a Date or a bigint, or a boolean in an index', 'this release of the library'];
+    throw new CommandVersionError(
+      `cannot log the command ${command}: it has ${value}, which is not known to be supported on node ${lacking}; try again when every member has started with ${needed}, or remove members that are gone`,
+    );
+  };
+}
