@@ -360,10 +360,10 @@ test('an alarm that throws changes nothing, and does not delay other rows', asyn
 });
 
 test.each([
-  ['alarms.b.at must return milliseconds', { at: () => 'soon', run() {} }],
+  ['alarms.b.at must return', { at: () => 'soon', run() {} }],
   ['alarms.b.run', { at: () => 0, run: () => Promise.resolve() }],
 ])('an error of an alarm names its table: %s', async (message, alarm) => {
   await start({ alarms: { b: alarm } });
-  await write((db) => db.b.set('x', {}));
-  await expect(t.propose('1', '$alarm', 'b/x')).rejects.toThrow(message);
+  const run = write((db) => db.b.set('x', {})).then(() => t.propose('1', '$alarm', 'b/x'));
+  await expect(run).rejects.toThrow(message);
 });

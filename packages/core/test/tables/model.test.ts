@@ -11,6 +11,7 @@ import type { Db } from './support.js';
 type Row = { tag: string; n: number; box: { count: number } };
 type Part = string | number;
 
+const WRONG_BOUND = 'but the rows of';
 const texts = ['', 'a', 'a\0', 'a\0\0', 'a\u0001', 'ab', '/', '!', '\ud83d', '\uffff'];
 const numbers = [-1e300, -2, -0.5, 0, 5e-324, 1, 2, 256, 2 ** 53];
 const indexes: Record<string, (row: Row) => Part[] | false> = {
@@ -23,15 +24,28 @@ function comparePart(a: Part | undefined, b: Part | undefined): number {
   return rank(a) - rank(b) || (a! < b! ? -1 : Number(a! > b!));
 }
 
-/** A table on a plain Map. Its cursor is the last row's sort value. */
-function modelOf(rows: Map<string, Row>) {
+/** The types of the parts that follow `match`. */
+const typesIn = (rows: Map<string, Row>, { index, match = [] }: ListOptions): string[] =>
+  [...rows.values()].flatMap((row) => {
+    const value = index !== undefined && indexes[index]!(row);
+    const hasPart = value && value.length > match.length && match.every((part, at) => part === value[at]);
+    return hasPart ? [typeof value[match.length]] : [];
+  });
+
+/** A table on a plain Map. Its cursor is the last row's sort value. Without `committed`, it accepts bounds of any type. */
+function modelOf(rows: Map<string, Row>, committed: Map<string, Row> | undefined) {
   const compare = (a: Part[], b: Part[]) =>
     comparePart(a[0], b[0]) || comparePart(a[1], b[1]) || comparePart(a[2], b[2]);
   return {
     get: (key: string) => rows.get(key),
     set: (key: string, row: Row) => rows.set(key, structuredClone(row)).get(key),
     delete: (key: string) => rows.delete(key),
-    list({ index, match = [], from, before, after, reverse, limit }: ListOptions) {
+    list(options: ListOptions) {
+      const { index, match = [], from, before, after, reverse, limit } = options;
+      const types = typesIn(rows, options);
+      for (const bound of [from, before].filter((each) => each !== undefined && each !== ''))
+        if (committed && types.length > 0 && ![...types, ...typesIn(committed, options)].includes(typeof bound))
+          throw new Error(WRONG_BOUND);
       const sign = reverse ? -1 : 1;
       const found = [...rows].flatMap(([key, row]) => {
         const value = index === undefined ? [key] : indexes[index]!(row);
@@ -68,7 +82,14 @@ function generator(random: () => number) {
       const pages: string[] = [];
       let after: string | undefined;
       do {
-        const { items, next } = db[name].list({ ...options, limit, after } as never);
+        let page;
+        try {
+          page = db[name].list({ ...options, limit, after } as never);
+        } catch (error) {
+          if (String(error).includes(WRONG_BOUND)) return [...pages, WRONG_BOUND];
+          throw error;
+        }
+        const { items, next } = page;
         pages.push(JSON.stringify([items, next === undefined]));
         if (change && items[0]) Object.assign(items[0].row, change).box.count++;
         after = next;
@@ -117,7 +138,8 @@ test.each([
   onTestFinished(() => t.cluster.end());
   const next = generator(seededRandom(seed));
   let state = { a: new Map<string, Row>(), ab: new Map<string, Row>() };
-  const dbOf = ({ a, ab } = state) => ({ a: modelOf(a), ab: modelOf(ab) }) as unknown as Db;
+  const dbOf = ({ a, ab } = state, committed: Partial<typeof state> = state) =>
+    ({ a: modelOf(a, committed.a), ab: modelOf(ab, committed.ab) }) as unknown as Db;
   let rejected = 0;
   for (let round = 0; round < (commands / 50) * (isLong ? 20 : 1); round++) {
     const queries = Array.from({ length: 20 }, next.query);
@@ -133,7 +155,9 @@ test.each([
         rejected++;
       }
       expect(await t.propose('1', ...script(command)).catch(({ code }) => code)).toEqual(expected);
-      expect(results).toEqual(queries.map((query) => query(dbOf())));
+      // A subscription can keep its result after the last row with a bound's type has gone.
+      for (const [at, query] of queries.entries())
+        expect([query(dbOf()), query(dbOf(state, {}))]).toContainEqual(results[at]);
     }
     await t.restart('1', release);
   }
