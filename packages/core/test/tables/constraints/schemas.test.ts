@@ -220,3 +220,26 @@ test('constraints are refused where they could not be checked', () => {
     expect(() => rows({ replicate: 'commands', tables: { a } })).toThrow('the table a has a schema or a unique index');
   expect(() => table(undefined as never)).toThrow('must be a Standard Schema');
 });
+
+test('the error for a property that only a later member of a union has explains the order', async () => {
+  const [small, large] = [z.object({ team: z.string() }), z.object({ team: z.string(), folder: z.string() })];
+  const t = await startRows(release(z.union([small, large])), ['1']);
+  const grant = set('x', { team: 'red', folder: 'plans' });
+  await expect(t.propose('1', grant)).rejects.toThrow(/folder: .* a union uses its first matching member/);
+  await t.restart('1', release(z.union([large, small])));
+  await t.propose('1', grant);
+});
+
+test.each(['constructor', 'prototype', '__proto__'])(
+  'a record can have the key %s, which valibot skips, and its value is checked',
+  async (key) => {
+    const counts = v.record(v.pipe(v.string(), v.maxLength(key.length)), v.number());
+    const t = await startRows(release(v.object({ counts })), ['1']);
+    await t.propose('1', set('x', { counts: { [key]: 1 } }));
+    expect(Object.entries((await t.read('1', get('x'))).counts)).toEqual([[key, 1]]);
+    const pathOf = async (row: object) => (await violationOf(t.propose('1', set('x', row)))).path;
+    expect(await pathOf({ counts: { [key]: 'one' } })).toEqual(['counts', key]);
+    expect(await pathOf({ counts: {}, [key]: 1 })).toEqual([key]);
+    expect(await pathOf({ counts: { [key]: 2 }, password: 'x' })).toEqual(['password']);
+  },
+);
