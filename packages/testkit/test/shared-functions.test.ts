@@ -24,13 +24,13 @@ test('versions share generic functions for a table whose rows gain a field', asy
     tables: { posts: table<PostV2>().index('byTopic', (row) => [row.topic]) },
     migrate: { posts: (old) => ({ ...old, topic: 'general' }) },
     commands: { edit },
-    queries: { post: post<PostV2> },
+    queries: { postWithTopic: post<PostV2> },
   });
   const old = testStateMachine(v1);
   await old.propose(['add', 'p1']);
   const forum = await old.upgrade(v2);
   await forum.propose(['edit', 'p1', 'hello']);
-  const row = await forum.read(['post', 'p1']);
+  const row = await forum.read(['postWithTopic', 'p1']);
   expectTypeOf(row?.topic).toEqualTypeOf<string | undefined>();
   expect(row).toEqual({ text: 'hello', topic: 'general' });
 });

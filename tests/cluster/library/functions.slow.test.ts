@@ -127,6 +127,7 @@ test('a query cannot change the state of its node, and no function may be async'
   expect(await machine.apply([{ index: 1, term: 1, command: ['first'] }])).toEqual([{ n: 3 }]);
   // @ts-expect-error -- Checks the run-time error that JavaScript users get.
   expect(() => defineStateMachine({ initial: {}, commands: {} })).toThrow('queries is required');
+  // @ts-expect-error -- As above.
   expect(() => defineStateMachine({ initial: {}, commands: { later: async () => 1 }, queries: {} })).toThrow(
     /commands\.later is async/,
   );

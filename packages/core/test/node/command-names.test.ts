@@ -1,5 +1,6 @@
 import { afterEach, expect, expectTypeOf, test, vi } from 'vitest';
-import { defineObjects, defineStateMachine, structuredCodec } from '../../src/index.js';
+import { z } from 'zod';
+import { checked, defineObjects, defineStateMachine, structuredCodec } from '../../src/index.js';
 import type { NodeId, RaftError } from '../../src/index.js';
 import { traitsOf, withTraits } from '../../src/internal.js';
 import { testCluster } from './support/cluster.js';
@@ -103,6 +104,11 @@ const withArguments: Post = function () {
   return Reflect.apply(twoParameters, undefined, arguments);
 };
 const withMessage: Post = (state, text) => state.push(text ?? 'invalid arguments');
+const withSchemas = (count: number): Post =>
+  checked(
+    Array.from({ length: count }, () => z.unknown()),
+    withRest,
+  );
 const second = (previous: Post, next: Post) =>
   posting(next, { version: 2, codec: structuredCodec(), previous: first(previous) });
 
@@ -115,6 +121,8 @@ test.each([
   ['an old rest parameter', posting(withRest), posting(twoParameters), true],
   ['an old wrapper that passes on its arguments', posting(withArguments), posting(twoParameters), true],
   ['an old function that mentions arguments', posting(withMessage), posting(twoParameters), false],
+  ['a new schema of a checked function', posting(withSchemas(1)), posting(withSchemas(2)), false],
+  ['a function that becomes checked', posting(twoParameters), posting(withSchemas(2)), true],
   ['an old bound function', posting(withDefault.bind(undefined)), posting(twoParameters), true],
 ])('during a deploy, checks the argument for %s', async (_, old, next, isAccepted) => {
   await start((id) => running(id === '3' ? next : old));

@@ -56,6 +56,7 @@ const objects = defineObjects({
 });
 
 const tables = defineTables({
+  // @ts-expect-error -- The simulator does not interpret the result of `show`.
   version: 2,
   previous: objects,
   split: (old) => ({ accounts: old }),
