@@ -11,7 +11,7 @@ const client = connect({ peers: founders, connector: tcpConnector(), stateMachin
 if (action === 'deposit') {
   for (let done = 0; done < Number(count); done++) {
     // Retried across a failover, and applied exactly once.
-    console.log(await client.propose(['deposit', 'ada', 1]));
+    console.log(`${await client.propose(['deposit', 'ada', 1n])}`);
     // Leaves you time to kill the leader.
     await sleep(30);
   }

@@ -4,20 +4,20 @@ import { defineTables, table } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { sendEmail } from './email.ts';
 
-type Reminder = { to: string; at: number; isDue: boolean; failures: number };
+type Reminder = { to: string; at: Date; isDue: boolean; failures: number };
 
 const reminders = defineTables({
   version: 1,
   tables: { reminders: table<Reminder>().index('outbox', ({ at, isDue }) => isDue && [at]) },
   commands: {
-    add: (db, id: string, to: string, at: number) => db.reminders.insert(id, { to, at, isDue: false, failures: 0 }),
+    add: (db, id: string, to: string, at: Date) => db.reminders.insert(id, { to, at, isDue: false, failures: 0 }),
     sent: (db, id: string) => db.reminders.delete(id),
     // Leave the outbox, so that later emails are not blocked. The alarm puts this one back after 1, 2, 4, ... minutes.
     failed(db, id: string) {
       const reminder = db.reminders.get(id);
       if (reminder === undefined) return;
       reminder.isDue = false;
-      reminder.at = this.now + 60_000 * 2 ** reminder.failures++;
+      reminder.at = new Date(this.now + 60_000 * 2 ** reminder.failures++);
     },
   },
   queries: { next: (db) => db.reminders.list({ index: 'outbox', limit: 1 }).items[0] },

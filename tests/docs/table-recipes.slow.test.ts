@@ -87,7 +87,7 @@ test('a backup that is restored into staging keeps its outbox, and sends nothing
   const backup = join(folder, 'monday.backup');
   await instance(
     'source',
-    `await app.propose(['add', 'a', 'ada', 0]);
+    `await app.propose(['add', 'a', 'ada', new Date(0)]);
     while (!(await app.read(['next']))) await sleep(10);
     await (await import('@raft/embedded')).saveBackup(kv, ${JSON.stringify(backup)});`,
   ).type('node reminders.ts');
@@ -112,7 +112,7 @@ test('an address that the provider rejects does not block the outbox', async () 
       if (to === 'bob') process.exit(0);
     }`,
     'reminders.ts': `${application}
-    for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, at]);`,
+    for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, new Date(at)]);`,
   });
   expect(await type('SEND_EMAIL=true node reminders.ts')).toBe('nobody\nada\nbob\n');
 });
