@@ -76,6 +76,19 @@ const register = <Value>(value: Value) =>
   });
 
 function times() {
+  defineTables({
+    ...empty,
+    queries: {
+      now() {
+        // @ts-expect-error -- A query has no time.
+        return this.now;
+      },
+      checkedNow: checked([], function () {
+        // @ts-expect-error -- Neither has a checked one.
+        return this.now;
+      }),
+    },
+  });
   defineObjects({
     version: 1,
     initial: {},

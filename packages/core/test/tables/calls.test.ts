@@ -24,8 +24,8 @@ async function start(definition = {}, wrap = (inner: StateMachine): object => in
 
 test.each<[string, (db: Db) => unknown]>([
   ['refused', () => JSON.parse('refused')],
-  ['cannot store b["k"]: row.at is', (db) => void (db.b.set('k', {}).at = new Date(0))],
-  ['structuredCodec()` from @raft/core to the definition', (db) => db.b.set('k', { at: new Date(0) })],
+  ['cannot store b["k"]: row.at is', (db) => void (db.b.set('k', {}).at = new URL('a:'))],
+  ['cannot store b["k"]: row.url is', (db) => db.b.set('k', { url: new URL('a:') })],
   ['cannot store b["k"]: row.n is Infinity', (db) => db.b.set('k', { n: Infinity })],
   ['more than 100 levels', (db) => db.b.set('k', JSON.parse('['.repeat(101) + ']'.repeat(101)))],
   ['contains itself', (db) => void (db.b.set('k', {}).self = db.b.get('k'))],
