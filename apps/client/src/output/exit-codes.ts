@@ -41,7 +41,7 @@ export function exitCodeOf(error: unknown): number | undefined {
   if (error instanceof UsageError) return exitCodes.usage;
   if (error instanceof OutputError) return exitCodes.output;
   if (!(error instanceof RaftError)) return undefined;
-  // A rejection has `maybeDone`, because the command has run, but its outcome is known.
+  // A rejection can have `maybeDone`, because the command has run, but its outcome is known.
   if (error.code === 'RAFT_COMMAND_REJECTED') return exitCodes.failed;
   if (error.code === 'RAFT_UNKNOWN_OUTCOME' || error.maybeDone) return exitCodes.unknown;
   if (error.code === 'RAFT_HISTORY_GONE') return exitCodes.historyGone;

@@ -17,6 +17,7 @@ describe.each(applicable)('$name', ({ start }) => {
       const first = (await appOf(a).propose(['draw', 'key'], patient)) as string[];
       await expect(appOf(a).propose(['fail', 'key'], patient)).rejects.toMatchObject({
         code: 'RAFT_COMMAND_REJECTED',
+        maybeDone: false,
         cause: { message: 'closed', cause: 'a holiday' },
       });
 
