@@ -193,8 +193,9 @@ test.each([
   ['at throws', { at: () => JSON.parse(''), run() {} }],
   ['the deadline does not move', { at: () => 0, run() {} }],
 ])('the status counts an alarm as failing while %s', async (_, alarm) => {
-  t = await startTickets(v2With({ alarm }), ['1']);
+  t = await startTickets(v2With({ alarm: undefined }), ['1']);
   for (const key of ['a', 'b']) await t.propose('1', 'sell', key, '1');
+  await t.deploy(v2With({ alarm }));
   await t.clock.advance(2000);
   expect(failing()).toBe(2);
   await t.propose('1', '$delete', 'a');

@@ -127,7 +127,7 @@ describe('a query that throws', () => {
   test.each<[string, (db: never) => unknown]>([
     ["reading 'balance'", (db: { missing: Account }) => db.missing.balance],
     ['JSON', () => JSON.parse('{')],
-    ['the result of show', () => new Date(0)],
+    ['the result of show', () => new URL('a:')],
     [
       'no index typo',
       (db: { accounts: { list(options: object): unknown } }) => db.accounts.list({ index: 'typo', limit: 1 }),

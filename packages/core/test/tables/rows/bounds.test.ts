@@ -100,7 +100,7 @@ test('any bound is valid while no row has that part, and so is each type of a mi
   await expect(t.read('1', list({ before: 5 }))).rejects.toThrow(wrong);
 });
 
-test('a command sees the types of its own rows', async () => {
+test('a command sees the types of the rows that it has written', async () => {
   const t = await startRows(release(), ['1']);
   await expect(t.propose('1', (db) => (put('x', 1)(db), all({ before: 'a' })(db)))).rejects.toThrow(wrong);
 });
