@@ -40,7 +40,7 @@ export class Incidents {
   noLeaderReason: string | undefined;
   /** Whether this node has known a leader since it started. */
   hasKnownLeader = false;
-  #isMissingResultCodec = false;
+  #hasReportedResultCodec = false;
   #isApplyStalled = false;
   /** The heartbeat interval that was last logged as too long, and whether the leader overrode it. */
   #slowHeartbeat = '';
@@ -145,15 +145,17 @@ export class Incidents {
     );
   }
 
-  /** Warns once about a missing `resultCodec`, which the compiler detects only if it sees the concrete type. */
-  resultNotKept(): void {
-    if (this.#isMissingResultCodec) return;
-    this.#isMissingResultCodec = true;
-    /** @event no_result_codec A retried command cannot return its result. Give the state machine a `resultCodec`. */
+  /** Warns once about a `resultCodec` that throws or is missing. The compiler detects that only if it sees the concrete type. */
+  resultNotKept(failure?: { readonly error: unknown }): void {
+    if (this.#hasReportedResultCodec) return;
+    this.#hasReportedResultCodec = true;
+    const cause =
+      failure === undefined ? 'the state machine has no resultCodec' : 'the resultCodec has thrown an error';
+    /** @event no_result_codec A retried command cannot return its result. Add or fix the state machine's `resultCodec`. */
     this.#logger(
       'warn',
-      'the state machine has no resultCodec, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result',
-      { event: 'no_result_codec' },
+      `${cause}, so a retried session command fails with RAFT_RESULT_FORGOTTEN instead of returning its result`,
+      { event: 'no_result_codec', ...failure },
     );
   }
 

@@ -6,6 +6,7 @@ import type { RaftError } from '../errors.js';
 import type { Logger } from '../logger.js';
 import { watchHeap } from './instruments/heap.js';
 import type { Restored } from '../storage.js';
+import type { LogIndex } from '../types.js';
 import { describeThrown } from '../util/thrown.js';
 import type { RaftNode } from './api.js';
 import { Driver } from './steps/driver.js';
@@ -38,7 +39,8 @@ export class NodeLifecycle<Command, Result, Query, Answer> implements PartsHost<
   /** Identifies the application's logger, which `#options.logger` wraps. */
   readonly #givenLogger: Logger | undefined;
   readonly #attach: () => unknown;
-  readonly #stopSessions: () => void;
+  /** Returns the ids of the sessions that the node has opened for `propose`. */
+  readonly #stopSessions: () => readonly LogIndex[];
   /** The fatal error that stopped the node, if any. */
   #failure: RaftError | undefined;
   /** Settles when startup is no longer using the storage. */
@@ -57,7 +59,7 @@ export class NodeLifecycle<Command, Result, Query, Answer> implements PartsHost<
   constructor(
     node: RaftNode<Command, Result, Query, Answer>,
     setup: NodeSetup<Command, Result, Query, Answer>,
-    stopSessions: () => void,
+    stopSessions: () => readonly LogIndex[],
   ) {
     const { given, options } = setup;
     const { clock, logger } = options;
@@ -231,8 +233,8 @@ export class NodeLifecycle<Command, Result, Query, Answer> implements PartsHost<
     this.#unwatchHeap?.();
     this.#detachMachine();
     this.driver?.control.manager?.stop();
-    if (wasRunning) this.driver?.detach({ isClean });
-    this.#stopSessions();
+    const ownSessions = this.#stopSessions();
+    if (wasRunning) this.driver?.detach({ isClean }, ownSessions);
     const stopped = this.driver?.stop(() => this.stoppedError(true));
     calls.stop((maybeDone) => this.stoppedError(maybeDone));
     const closing = this.#closeStorage(stopped);

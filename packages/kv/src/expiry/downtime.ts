@@ -40,7 +40,7 @@ export function recordDowntime(
   // The time of the replay counts too, but only the hold ensures that no renewal gets into the log meanwhile.
   if (internals !== undefined) deadlines.started = { lastIndex: lastIndex!, at: clock.now() };
   const recorded = node
-    .propose(encodeTick(afterRestart, 0, clock), { signal, timeoutMs: TIMEOUT_MS, shed: false })
+    .propose(encodeTick(afterRestart, 0, clock), { signal, timeoutMs: TIMEOUT_MS, shed: false, retry: false })
     .then(
       () => {},
       (error: unknown) => {

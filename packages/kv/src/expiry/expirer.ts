@@ -79,7 +79,7 @@ export class Expirer {
     const batch = this.#expirations.due(cutoff, this.#batchItems, MAX_BATCH_KEY_BYTES);
     if (this.#expirations.nextDueAt > cutoff) return this.#endRound();
     if (batch.length === 0) return this.#context.clock.defer(() => this.#expire(cutoff));
-    this.#context.node.propose(encodeExpire(batch), { signal: this.#signal, shed: false }).then(
+    this.#context.node.propose(encodeExpire(batch), { signal: this.#signal, shed: false, retry: false }).then(
       () => this.#settled(batch, cutoff, undefined),
       (error: unknown) => this.#settled(batch, cutoff, error),
     );

@@ -3,7 +3,8 @@ import type { EntryType } from '../../types.js';
 /** The contents of the log entries that one call proposes. */
 export interface Payload {
   readonly type: EntryType;
-  readonly data: readonly Uint8Array[];
+  /** The proposal takes this array over. */
+  readonly data: Uint8Array[];
   /** The command version that the cluster must use before each entry can be appended. Undefined if all are 0. */
   readonly versions?: readonly number[] | undefined;
   /** The name of each command, which every member must know. Undefined if none has a name. */

@@ -43,9 +43,9 @@ interface Unsupported {
  */
 type Lane = LogIndex | 'session' | 'named' | 'unnamed';
 
-function laneOf({ ordered, names, type }: Proposal): Lane {
+function laneOf({ ordered, names, pool, type }: Proposal): Lane {
   if (ordered !== undefined) return ordered.id;
-  if (type !== EntryType.command) return 'session';
+  if (type !== EntryType.command && pool === undefined) return 'session';
   return names === undefined ? 'unnamed' : 'named';
 }
 

@@ -72,7 +72,7 @@ class ForwardedMessage {
 /**
  * Forwards a follower's commands to the leader, which responds with their log position or a rejection. A command is
  * never resent from here, because it may already have been applied. If the message or its response seems lost, the
- * commands of sessions fail with an unknown outcome, so that their clients retry them without waiting for a timeout.
+ * commands of sessions are given up, so that this node or their client retries them without waiting for a timeout.
  *
  * A message carries the commands of many calls. A call that is too large for one message is sent in parts, each after
  * the response to the previous one. Otherwise, the leader could reject one part and accept the next, and retrying the
@@ -300,6 +300,7 @@ export class Forwarding {
     const { message, part } = inflight;
     this.#inflight.delete(proposal);
     this.#releaseBytes(message, part);
+    if (message.isUnfinished && part === message.parts.at(-1)) this.#heldUntil &&= message.sentAt;
     part.isDropped = true;
     proposal.forwarded = 0;
     message.count -= part.count;

@@ -1,11 +1,9 @@
 import type { Raft } from '../../consensus/raft.js';
-import { CommandRejectedError, ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
+import { ProposalDroppedError, UnknownOutcomeError } from '../../errors.js';
 import type { RaftError } from '../../errors.js';
 import { realTime } from '../../util/real-time.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex, Term } from '../../types.js';
-import { isError } from '../../util/realms.js';
-import { Rejection } from '../sessions/outcomes.js';
 import type { Proposal } from './proposal.js';
 
 /**
@@ -45,9 +43,7 @@ class LoggedRange {
 
   /** Records the outcome of the first command. */
   settle(outcome: unknown): void {
-    if (outcome instanceof Rejection) return this.fail(outcome.error, 1);
-    if (isError(outcome) && outcome instanceof CommandRejectedError) return this.fail(outcome, 1);
-    this.proposal.succeed(this.position, outcome);
+    this.proposal.settle(this.position, outcome);
     this.#shift(1);
   }
 
@@ -74,22 +70,27 @@ export class LoggedProposals {
   #appliedTerm: Term = 0;
   readonly #withDetails: WithDetails;
 
-  constructor(withDetails: WithDetails = (result) => result) {
+  constructor(withDetails: WithDetails) {
     this.#withDetails = withDetails;
   }
 
   /** Records that the next `count` commands of the proposal were appended, starting at `index`. */
   add(proposal: Proposal, count: number, index: LogIndex, term: Term, isOwn: boolean): void {
-    const ranges = this.#ranges;
-    const range = new LoggedRange(proposal, count, index, term, isOwn);
-    let at = ranges.length;
-    for (; at > 0 && (ranges[at - 1] as LoggedRange).index > index; at--) ranges[at] = ranges[at - 1] as LoggedRange;
-    ranges[at] = range;
+    // `SessionProposals` finds the outcomes of retried commands.
+    if (proposal.pool === undefined) this.#insert(new LoggedRange(proposal, count, index, term, isOwn));
     proposal.next += count;
     proposal.lastIndex = index + count - 1;
     proposal.lastTerm = term;
     proposal.isOwn ||= isOwn;
     if (proposal.onAppended !== undefined) reportAppended(proposal.onAppended, index, count);
+  }
+
+  #insert(range: LoggedRange): void {
+    const ranges = this.#ranges;
+    let at = ranges.length;
+    for (; at > 0 && (ranges[at - 1] as LoggedRange).index > range.index; at--)
+      ranges[at] = ranges[at - 1] as LoggedRange;
+    ranges[at] = range;
   }
 
   /** Called when a caller stops waiting. Removes the ranges of such callers in bulk, so that no call has to search. */
@@ -185,7 +186,7 @@ function reportAppended(onAppended: (index: LogIndex) => void, first: LogIndex, 
 }
 
 /** Inserts a gap for each entry that has no outcome, such as a configuration. */
-function outcomesByEntry(entries: readonly Entry[], outcomes: readonly unknown[]): readonly unknown[] {
+export function outcomesByEntry(entries: readonly Entry[], outcomes: readonly unknown[]): readonly unknown[] {
   if (outcomes.length === entries.length) return outcomes;
   let next = 0;
   return entries.map(({ type }) => {

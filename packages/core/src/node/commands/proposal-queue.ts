@@ -18,6 +18,8 @@ export class ProposalQueue {
 
   /** Adds a new proposal, or one that was taken. `bytes` is the size of its remaining commands. */
   add(proposal: Proposal, bytes: number): void {
+    // A deleted proposal returns if its earlier commands are retried.
+    if (this.#proposals.length > this.#size && proposal.maybeLogged > 0) this.#sweep();
     if (proposal.serial < (this.#proposals.at(-1)?.serial ?? 0)) this.#isSorted = false;
     this.#proposals.push(proposal);
     proposal.queuedBytes = bytes;
@@ -25,7 +27,7 @@ export class ProposalQueue {
     this.#bytes += bytes;
   }
 
-  /** Removes a proposal for good, if it is queued. */
+  /** Removes a proposal, if it is queued. */
   delete(proposal: Proposal): void {
     if (proposal.queuedBytes === undefined) return;
     this.#release(proposal);

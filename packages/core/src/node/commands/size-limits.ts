@@ -6,6 +6,7 @@ import { InvalidArgumentError } from '../../errors.js';
 import type { AppendEntries, ForwardedCommand, Message, Propose } from '../../messages.js';
 import type { SendLimits, Transport } from '../../transport.js';
 import type { EntryType, GroupId, NodeId } from '../../types.js';
+import { MAX_HEADER_BYTES } from '../sessions/command-entries.js';
 import type { ProposalQueue } from './proposal-queue.js';
 
 type LimitedTransport = Pick<Transport, 'sendLimits' | 'isConnecting'>;
@@ -72,7 +73,10 @@ export class SizeLimits {
     for (const proposal of queue.list()) {
       const { type, data } = proposal;
       for (const position of proposal.unsent()) {
-        const tooLarge = this.#validate(raft, { type, data: data[position]! }, ++ahead);
+        const command = data[position]!;
+        const needsHeader = position >= proposal.numbered && command.length > this.#commonBytes;
+        const sized = needsHeader ? new Uint8Array(MAX_HEADER_BYTES + command.length) : command;
+        const tooLarge = this.#validate(raft, { type, data: sized }, ++ahead);
         if (tooLarge !== undefined) proposal.fail(position, position + 1, tooLargeError(tooLarge));
       }
       if (!proposal.hasPending(proposal.next, data.length)) queue.delete(proposal);

@@ -126,6 +126,11 @@ export class LeaderJobs {
     return at;
   }
 
+  /** Whether a job may still be at work: it has not returned, or its signal has not aborted. */
+  get hasRun(): boolean {
+    return !this.#isEmpty && this.#jobs.values().some(({ run }) => run !== undefined);
+  }
+
   /** Whether a stopping node has jobs to wait for, or to pass on to a successor. */
   needsHandover(raft: Raft): boolean {
     return this.#activity === 'running' || (this.#activity === 'waiting' && raft.role === 'leader');

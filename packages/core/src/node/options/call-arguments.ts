@@ -1,5 +1,5 @@
 import { guard, logFailure } from '../../util/callbacks.js';
-import { checkObject, checkType, wrongNumber } from '../../util/check-arguments.js';
+import { checkObject, checkOptional, checkType, wrongNumber } from '../../util/check-arguments.js';
 import { checkCallOptions, noOptions } from '../../util/check-options.js';
 import { InvalidArgumentError } from '../../errors.js';
 import type { Logger } from '../../logger.js';
@@ -9,7 +9,8 @@ import type { InternalProposeOptions, NodeEvents } from '../api.js';
 export function checkProposeOptions(given: InternalProposeOptions, logger: Logger): InternalProposeOptions {
   if (given === noOptions) return given;
   const options = checkCallOptions(given);
-  const { session, waitedMs, onAppended } = options;
+  const { session, retry, waitedMs, onAppended } = options;
+  checkOptional('retry', retry, 'boolean');
   if (session !== undefined) checkObject('session', session);
   // Ignoring these would turn off deduplication.
   else if ('sequence' in options || 'sessionId' in options) {

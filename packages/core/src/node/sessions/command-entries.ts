@@ -3,6 +3,9 @@ import type { LogIndex } from '../../types.js';
 
 const VERSION = 1;
 
+/** The version and three varints. */
+export const MAX_HEADER_BYTES = 25;
+
 /**
  * Encodes consecutive commands of a session as `EntryType.sessionCommand` entries, whose format `entries.ts` describes.
  * The entries are views of one buffer.

@@ -78,6 +78,10 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
+  has(id: LogIndex): boolean {
+    return this.#sessions.has(id);
+  }
+
   /** Iterates over the sessions, least recently used first. The table must not be modified during iteration. */
   sessions(): Iterable<SessionState> {
     return withoutGaps(this.#byUse, this.#oldest);
