@@ -157,6 +157,11 @@ export class NodeLifecycle<Command, Result, Query, Answer> implements PartsHost<
         subscriptions.resume();
         readQueue.resume();
       },
+      applied: (mayHaveChanged) => {
+        if (mayHaveChanged) subscriptions.refresh();
+        subscriptions.resume();
+        readQueue.resume();
+      },
       status: () => this.node.status(),
       closeSession: (id, options) => this.node.closeSession(id, options),
       failed: (what, error) => this.fail(what, error),

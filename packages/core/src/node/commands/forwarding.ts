@@ -220,6 +220,10 @@ export class Forwarding {
     if (message === undefined || (accepted > 0 && message.term !== term)) return [];
     const isPartial =
       count > 0 && accepted === count && count < message.parts.reduce((sum, part) => sum + part.count, 0);
+    // The leader works through the messages in order, so the later ones are not lost yet.
+    for (const each of this.#messages.values())
+      if (each.sentAt >= message.sentAt && Number.isFinite(each.lostAt))
+        each.lostAt = Math.max(each.lostAt, now + this.#responseTimeoutMs);
     if (isPartial) return this.#takeFirst(message, count, now);
     if (message.isUnfinished) this.#heldUntil = now;
     this.#setResponseTimeout(2 * (now - message.sentAt));
@@ -247,9 +251,7 @@ export class Forwarding {
     this.#messages.delete(message.id);
     message.id += count;
     if (message.count > 0) this.#messages.set(message.id, message);
-    // The leader is working through the messages in order, so none is lost, and later calls must keep waiting.
-    for (const each of this.#messages.values())
-      if (Number.isFinite(each.lostAt)) each.lostAt = Math.max(each.lostAt, now + this.#responseTimeoutMs);
+    // Later calls must keep waiting for the rest.
     if (this.#heldUntil !== undefined) this.#heldUntil = now + MAX_HOLD_DELAYS * this.#options.retryDelayMs;
     return taken;
   }

@@ -17,7 +17,10 @@ export interface Recorder extends StateMachine<string, string, Ask, readonly str
 /** A query for all applied commands, which returns immediately, resolves later, never resolves, or throws. */
 export type Ask = 'all' | 'later' | 'never' | 'throw';
 
-/** `before` is called before each batch. If it throws or rejects, so does `apply`. */
+/**
+ * It has no `resultCodec`, so each command is one log entry, and the node does not retry it. `before` is called before each
+ * batch. If it throws or rejects, so does `apply`.
+ */
 export function recorder(before?: (entries: readonly Applied<string>[]) => void | Promise<void>): Recorder {
   const applied: Applied<string>[] = [];
   const batches: number[] = [];
@@ -33,7 +36,6 @@ export function recorder(before?: (entries: readonly Applied<string>[]) => void 
     applied,
     batches,
     codec: textCodec,
-    resultCodec: textCodec,
     apply(entries) {
       const wait = before?.(entries);
       return wait === undefined ? record(entries) : wait.then(() => record(entries));
@@ -55,6 +57,9 @@ export function recorder(before?: (entries: readonly Applied<string>[]) => void 
     },
   };
 }
+
+/** A recorder for sessions, including the one behind `propose`. */
+export const sessionRecorder: typeof recorder = (before) => ({ ...recorder(before), resultCodec: textCodec });
 
 const definition = defineStateMachine({
   version: 1,
