@@ -12,7 +12,7 @@ import { SessionOrder } from '../../src/node/sessions/order.js';
 import { testCluster } from './support/cluster.js';
 import type { Member, TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';
-import { recorder } from './support/recorder.js';
+import { recorder, sessionRecorder } from './support/recorder.js';
 
 let cluster: TestCluster;
 afterEach(() => cluster.end());
@@ -111,7 +111,7 @@ test('commands that were lost with a connection do not count toward the bytes in
 });
 
 test('a follower whose round trip exceeds the election timeout completes the commands of a session', async () => {
-  cluster = testCluster();
+  cluster = testCluster({ machine: sessionRecorder });
   await cluster.elect();
   const { node } = cluster.member('2');
   const opened = node.registerSession();

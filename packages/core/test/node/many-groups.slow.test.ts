@@ -16,7 +16,7 @@ test.each([
     const node = members.find((member) => member.status().role === role)!;
     const index = node.status().appliedIndex + 1;
     const { sent } = network.stats;
-    const written = watch(node.propose(['order'] as never));
+    const written = watch(node.propose(['order'] as never, { retry: false }));
     await clock.settle();
     expect(written.end).toBe('done');
     expect(members.map((member) => member.status().appliedIndex)).toEqual([index, index, index]);

@@ -8,6 +8,7 @@ import { testCluster } from './support/cluster.js';
 import type { Options, TestCluster, TestNode } from './support/cluster.js';
 import { watch } from './support/outcome.js';
 import type { Outcome } from './support/outcome.js';
+import { recorder, sessionRecorder } from './support/recorder.js';
 
 const longTimeout = { timeoutMs: 60_000 };
 /** Commands of 100 bytes each, which start with the given letters. */
@@ -37,8 +38,8 @@ describe('proposeMany', () => {
       .sends.flat()
       .flatMap((message) => (message.type === 'propose' ? [message.commands.length] : []));
 
-  async function start(options: Partial<Options> = {}): Promise<void> {
-    cluster = testCluster({ options });
+  async function start(options: Partial<Options> = {}, machine = recorder): Promise<void> {
+    cluster = testCluster({ options, machine });
     await cluster.elect();
     drops = () => false;
     cluster.network.block((message) => drops(message));
@@ -81,7 +82,7 @@ describe('proposeMany', () => {
   });
 
   test('numbers session commands consecutively, so that any of them can be retried', async () => {
-    await start();
+    await start({}, sessionRecorder);
     const id = (await finish(node('1').registerSession())).value as number;
     const first = await finish(node('2').proposeMany(['a', 'b', 'c'], { session: { id, sequence: 1 } }));
     const again = await finish(node('1').proposeMany(['b', 'c', 'd'], { session: { id, sequence: 2 } }));

@@ -96,7 +96,8 @@ describe('this.now', () => {
     await t.deploy(v1, [t.leader()]);
     const cost = async (): Promise<number> => {
       const before = lastIndex();
-      for (let count = 0; count < 10; count++) await t.propose(t.leader(), 'sell', 'a', '1');
+      for (let count = 0; count < 10; count++)
+        await t.run(t.node(t.leader()).propose(['sell', 'a', '1'], { retry: false }));
       return lastIndex() - before;
     };
     await t.run(

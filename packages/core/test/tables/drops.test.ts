@@ -97,7 +97,12 @@ test('a row that is still uncommitted after the last rehearsal delays the switch
   expect(leader.status().stateMachineVersion?.waitingFor).toEqual([leader.id]);
   const { storage } = t.cluster.member(leader.id === '1' ? '2' : '1');
   storage.hold();
-  watch(leader.propose(script((db) => db.a.set('late', {}))));
+  watch(
+    leader.propose(
+      script((db) => db.a.set('late', {})),
+      { retry: false },
+    ),
+  );
   await t.clock.advance(10);
   finish!();
   await t.clock.advance(10);

@@ -38,14 +38,15 @@ interface Unsupported {
 }
 
 /**
- * A group of proposals that must keep their order. Each ordered session has a lane, so `cluster.kv` and `cluster.app` do not delay
+ * A group of proposals that must keep their order. Each ordered session and each pool has a lane, so `cluster.kv` and `cluster.app` do not delay
  * each other. The others, such as etcd requests and lease renewals, are grouped by kind.
  */
-type Lane = LogIndex | 'session' | 'named' | 'unnamed';
+type Lane = LogIndex | NonNullable<Proposal['pool']> | 'session' | 'named' | 'unnamed';
 
 function laneOf({ ordered, names, pool, type }: Proposal): Lane {
   if (ordered !== undefined) return ordered.id;
-  if (type !== EntryType.command && pool === undefined) return 'session';
+  if (pool !== undefined) return pool;
+  if (type !== EntryType.command) return 'session';
   return names === undefined ? 'unnamed' : 'named';
 }
 

@@ -4,7 +4,7 @@ import { encodeSessionEntry } from '../../../src/node/sessions/entries.js';
 import { testCluster } from '../support/cluster.js';
 import type { Member, TestCluster } from '../support/cluster.js';
 import { watch } from '../support/outcome.js';
-import { recorder } from '../support/recorder.js';
+import { sessionRecorder } from '../support/recorder.js';
 
 let cluster: TestCluster;
 afterEach(() => cluster.end());
@@ -12,7 +12,7 @@ afterEach(() => cluster.end());
 const texts = ({ machine }: Member): string[] => machine.applied.map(({ command }) => command);
 
 test('a command proposed twice with the same session and sequence number is applied once, and both calls get the first result', async () => {
-  cluster = testCluster({ options: () => ({ stateMachine: recorder() }) });
+  cluster = testCluster({ options: () => ({ stateMachine: sessionRecorder() }) });
   const leader = await cluster.elect();
   const registered = watch(leader.node.registerSession());
   await cluster.clock.settle();
@@ -28,7 +28,7 @@ test('a command proposed twice with the same session and sequence number is appl
 });
 
 test('a session and its results survive a restart and a failover', async () => {
-  cluster = testCluster({ options: () => ({ stateMachine: recorder() }) });
+  cluster = testCluster({ options: () => ({ stateMachine: sessionRecorder() }) });
   const leader = await cluster.elect();
   const registered = watch(leader.node.registerSession());
   await cluster.clock.settle();
@@ -42,7 +42,7 @@ test('a session and its results survive a restart and a failover', async () => {
   await cluster.clock.advance(100);
   expect(again.value).toBe(first.value);
 
-  const restarted = await cluster.recreate('1', { stateMachine: recorder() });
+  const restarted = await cluster.recreate('1', { stateMachine: sessionRecorder() });
   await restarted.node.start();
   await cluster.clock.advance(500);
   for (const member of cluster.members) expect(texts(member)).toEqual(['a']);

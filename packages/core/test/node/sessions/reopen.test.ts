@@ -22,9 +22,9 @@ describe.each(['rows', 'commands'])("a session that reopens, with replicate: '%s
     /** Leaves the session known to have expired, with a call that waits for the next one. */
     async function stallReopening() {
       await expire();
+      await t.clock.advance(100);
+      const unblock = t.network.block(({ type }) => type === 'propose');
       const first = watch(say('first', { timeoutMs: 60_000 }));
-      let messages = 0;
-      const unblock = t.network.block(({ type }) => type === 'propose' && ++messages > 1);
       await t.clock.advance(500);
       return { first, unblock };
     }
@@ -59,19 +59,19 @@ describe.each(['rows', 'commands'])("a session that reopens, with replicate: '%s
     expect(await t.said()).toEqual(calls.map((_, n) => String(n)));
   });
 
-  test('does not resend a command that may have been applied in the expired session', async () => {
+  test('does not resend a command that was applied in the expired session', async () => {
     const t = await start();
     const unblock = t.network.block(({ to }) => to === t.id);
     const call = watch(t.say('once', { timeoutMs: 10 * sessionTimeoutMs }));
     await t.clock.advance(3 * sessionTimeoutMs);
     unblock();
     await t.clock.until(() => call.end !== 'hanging', 'the call ends', 10_000);
-    expect(call.error).toMatchObject({ code: 'RAFT_SESSION_EXPIRED', maybeDone: true });
+    expect(call.end).toBe('done');
     await t.run(t.say('later'));
     expect(await t.said()).toEqual(['once', 'later']);
   });
 
-  test('keeps retrying such a command in the expired session after another call has reopened it', async () => {
+  test('does not resend such a command after another call has reopened it', async () => {
     const t = await start();
     const oldId = t.session.id;
     const loseResponse = t.network.block(({ type }) => type === 'proposeResponse');
@@ -80,9 +80,8 @@ describe.each(['rows', 'commands'])("a session that reopens, with replicate: '%s
     loseResponse();
     await t.expire();
     await t.run(t.say('later'));
-    expect([call.end, t.session.id > oldId]).toEqual(['hanging', true]);
-    await t.clock.until(() => call.end !== 'hanging', 'the call ends', 10_000);
-    expect([call.end, await t.said()]).toEqual(['RAFT_SESSION_EXPIRED', ['once', 'later']]);
+    await t.clock.advance(10_000);
+    expect([call.end, t.session.id > oldId, await t.said()]).toEqual(['done', true, ['once', 'later']]);
   });
 
   test('ends a waiting call at its own deadline or abort, without applying it', async () => {
@@ -142,7 +141,7 @@ test.each([
   async (replicate, reopen) => {
     const t = await startRows(rows({ replicate }));
     const session = await t.run(t.node(t.followers()[0]).openSession({ reopen }));
-    const loseResponse = t.network.block(({ type }) => type === 'proposeResponse');
+    const loseResponse = t.network.block(({ to }) => to === t.followers()[0]);
     const refuse = script(() => {
       throw Object.assign(new Error('no funds'), { code: 'NO_FUNDS' });
     });

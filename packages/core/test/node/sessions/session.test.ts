@@ -6,7 +6,7 @@ import { MAX_UNACKNOWLEDGED } from '../../../src/node/sessions/table.js';
 import { testCluster } from '../support/cluster.js';
 import type { Member, Options, TestCluster } from '../support/cluster.js';
 import { watch } from '../support/outcome.js';
-import { recorder, textCodec } from '../support/recorder.js';
+import { sessionRecorder, textCodec } from '../support/recorder.js';
 
 let cluster: TestCluster;
 afterEach(() => cluster.end());
@@ -15,7 +15,7 @@ const sessionTimeoutMs = 8000;
 
 function start(options: Partial<Options> = {}): Promise<Member> {
   cluster = testCluster({
-    options: () => ({ sessionTimeoutMs, stateMachine: recorder(), ...options }),
+    options: () => ({ sessionTimeoutMs, stateMachine: sessionRecorder(), ...options }),
   });
   return cluster.elect();
 }
@@ -41,9 +41,9 @@ function logged({ storage }: Member) {
 test('a command with an unknown outcome is retried until it is committed, and applied once', async () => {
   await start();
   const session = await open(cluster.member('3'));
-  const unblock = cluster.network.block((message) => message.type === 'proposeResponse');
+  const unblock = cluster.network.block(({ to }) => to === '3');
   const outcome = watch(session.propose('a'));
-  await cluster.clock.advance(100);
+  await cluster.clock.advance(210);
   expect([texts(cluster.member('1')), outcome.end]).toEqual([['a'], 'hanging']);
   unblock();
   await cluster.clock.advance(300);
@@ -86,15 +86,19 @@ test('results that were received are acknowledged with the next command', async 
 
 test('an aborted command is acknowledged too, so it neither blocks later commands nor is applied after them', async () => {
   const leader = await start();
-  const session = await open(leader);
+  const session = await open(cluster.member('3'));
   const controller = new AbortController();
+  let messages = 0;
+  cluster.network.block(({ type }) => type === 'propose' && ++messages === 1);
   const given = watch(session.propose('given up', { signal: controller.signal }));
-  controller.abort();
   await cluster.clock.settle();
+  controller.abort();
   const next = watch(session.propose('next'));
   await cluster.clock.settle();
-  expect([given.end, next.end]).toEqual(['RAFT_ABORTED', 'done']);
+  expect([given.end, next.end]).toEqual(['RAFT_UNKNOWN_OUTCOME', 'done']);
   expect(logged(leader).last).toMatchObject({ sequence: 2, firstUnacknowledged: 2 });
+  await cluster.clock.advance(1000);
+  expect(texts(leader)).toEqual(['next']);
 });
 
 test('an abort or a deadline after an attempt with an unknown outcome ends with UnknownOutcome', async () => {
@@ -187,16 +191,17 @@ test('a session learns from its next keep-alive that it has expired', async () =
   expect([outcome.end, leader.log.filter(({ level }) => level !== 'info')]).toEqual(['RAFT_SESSION_EXPIRED', []]);
 });
 
-test('commands in flight are limited in number', async () => {
+test('commands in flight are limited in number, and the others wait in order', async () => {
   const leader = await start();
   const session = await open(leader);
-  const outcomes = Array.from({ length: MAX_UNACKNOWLEDGED + 1 }, (_, i) => watch(session.propose(`c${i}`)));
+  const commands = Array.from({ length: 3 * MAX_UNACKNOWLEDGED }, (_, i) => `c${i}`);
+  const unblock = cluster.network.block(({ type }) => type === 'appendEntriesResponse');
+  const all = watch(Promise.all(commands.map((command) => session.propose(command))));
   await cluster.clock.settle();
-  expect(outcomes.slice(0, -1).every(({ end }) => end === 'done')).toBe(true);
-  expect(outcomes.at(-1)?.end).toBe('RAFT_OVERLOADED');
-  const next = watch(session.propose('next'));
-  await cluster.clock.settle();
-  expect(next.end).toBe('done');
+  expect(logged(leader).commands).toBe(MAX_UNACKNOWLEDGED);
+  unblock();
+  await cluster.clock.advance(200);
+  expect([all.end, texts(leader), logged(leader).others]).toEqual(['done', commands, 1]);
 });
 
 test('stopping the node ends all pending commands of a session, and its timers', async () => {
@@ -227,8 +232,10 @@ test('a node that stops while a session is being opened leaves no timer behind',
 });
 
 test('warns once when session results cannot be cached because there is no resultCodec', async () => {
-  const { resultCodec, ...machine } = recorder();
-  cluster = testCluster({ options: (id) => ({ sessionTimeoutMs, stateMachine: id === '1' ? machine : recorder() }) });
+  const { resultCodec, ...machine } = sessionRecorder();
+  cluster = testCluster({
+    options: (id) => ({ sessionTimeoutMs, stateMachine: id === '1' ? machine : sessionRecorder() }),
+  });
   const leader = await cluster.elect();
   const warnings = (): string[] => leader.log.filter(({ level }) => level === 'warn').map(({ message }) => message);
   const session = await open(leader);

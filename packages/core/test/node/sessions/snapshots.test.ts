@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { testCluster } from '../support/cluster.js';
 import type { Member, Options, TestCluster } from '../support/cluster.js';
 import { watch } from '../support/outcome.js';
-import { recorder } from '../support/recorder.js';
+import { sessionRecorder } from '../support/recorder.js';
 
 let cluster: TestCluster;
 afterEach(() => cluster.end());
@@ -23,13 +23,13 @@ async function isCompacted({ node }: Member): Promise<void> {
 }
 
 test('a restart from a snapshot restores the sessions and their results', async () => {
-  cluster = testCluster({ ids: ['1'], options: () => ({ ...few, stateMachine: recorder() }) });
+  cluster = testCluster({ ids: ['1'], options: () => ({ ...few, stateMachine: sessionRecorder() }) });
   const leader = await cluster.elect();
   const id = await done(leader.node.registerSession());
   const first = await done(leader.node.propose('a', { session: { id, sequence: 1 } }));
   await isCompacted(leader);
 
-  const again = await cluster.recreate('1', { stateMachine: recorder() });
+  const again = await cluster.recreate('1', { stateMachine: sessionRecorder() });
   await again.node.start();
   await cluster.clock.until(() => again.node.status().role === 'leader', 'node 1 leads again');
   expect(await done(again.node.propose('a', { session: { id, sequence: 1 } }))).toBe(first);
@@ -38,7 +38,7 @@ test('a restart from a snapshot restores the sessions and their results', async 
 });
 
 test('a follower restored from a snapshot has the sessions when it becomes leader', async () => {
-  cluster = testCluster({ options: () => ({ ...few, stateMachine: recorder() }) });
+  cluster = testCluster({ options: () => ({ ...few, stateMachine: sessionRecorder() }) });
   const leader = await cluster.elect();
   cluster.network.isolate('2');
   const id = await done(leader.node.registerSession());
@@ -50,7 +50,7 @@ test('a follower restored from a snapshot has the sessions when it becomes leade
   await cluster.clock.advance(500);
   await leader.node.stop();
   await cluster.member('3').node.stop();
-  const third = await cluster.recreate('3', { stateMachine: recorder(), priority: 0 });
+  const third = await cluster.recreate('3', { stateMachine: sessionRecorder(), priority: 0 });
   await third.node.start();
   await cluster.clock.until(() => second.node.status().role === 'leader', 'node 2 leads');
   expect(await done(second.node.propose('a', { session: { id, sequence: 1 } }))).toBe(first);
@@ -58,11 +58,11 @@ test('a follower restored from a snapshot has the sessions when it becomes leade
 });
 
 test('UnknownOutcome: a snapshot replaced the entry that a follower waits for', async () => {
-  cluster = testCluster({ options: () => ({ ...few, stateMachine: recorder() }) });
+  cluster = testCluster({ options: () => ({ ...few, stateMachine: sessionRecorder() }) });
   const leader = await cluster.elect();
   const third = cluster.member('3');
   const unblock = cluster.network.block(({ to, type }) => to === '3' && type === 'appendEntries');
-  const outcome = watch(third.node.propose('a', { timeoutMs: 60_000 }));
+  const outcome = watch(third.node.propose('a', { timeoutMs: 60_000, retry: false }));
   await cluster.clock.advance(50);
   expect(leader.machine.applied.length).toBe(1);
   cluster.network.isolate('3');

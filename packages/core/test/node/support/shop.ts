@@ -62,7 +62,7 @@ export async function startShop({
     run,
     logged: (event: string) => logged.filter((line) => line.event === event),
     async order(id = '1') {
-      const count = await run(node(id).propose(['order', 'key'] as never));
+      const count = await run(node(id).propose(['order', 'key'] as never, { retry: false }));
       await cluster.clock.advance(50);
       return count;
     },

@@ -54,7 +54,7 @@ test('the check sees uncommitted writes, and forgets the writes of a lost term',
   expect(await t.run(second)).toMatchObject({ key: 'q' });
 
   t.network.isolate(old);
-  const lost = t.call(old, add(['r', 'lost@x'])).catch(() => 'lost');
+  const lost = t.call(old, add(['r', 'lost@x']), { retry: false }).catch(() => 'lost');
   await t.clock.advance(3000);
   t.network.heal();
   expect(await t.run(lost)).toBe('lost');

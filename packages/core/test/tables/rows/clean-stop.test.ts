@@ -10,7 +10,12 @@ async function start(options: Partial<Options> = {}, release: Release = rows()) 
   const t = await startRows(release, ['1'], options);
   async function write(calls: number, code: Parameters<typeof script>[0] = add): Promise<void> {
     const call = script(code);
-    await t.run(t.node('1').proposeMany(Array.from({ length: calls }, () => call)));
+    await t.run(
+      t.node('1').proposeMany(
+        Array.from({ length: calls }, () => call),
+        { retry: false },
+      ),
+    );
   }
   return { ...t, write, status: () => t.node('1').status() };
 }

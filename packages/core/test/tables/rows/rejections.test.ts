@@ -14,7 +14,7 @@ test('a rejection that depends on a lost write never reaches its caller', async 
     if (add(db) > 1) throw Object.assign(new Error('sold out'), { code: 'SOLD_OUT' });
   };
   t.network.isolate(leader);
-  const calls = [watch(t.call(leader, sell)), watch(t.call(leader, sell))];
+  const calls = [1, 2].map(() => watch(t.call(leader, sell, { retry: false })));
   await t.clock.advance(3000);
   expect(calls.map(({ end }) => end)).toEqual(['RAFT_UNKNOWN_OUTCOME', 'RAFT_UNKNOWN_OUTCOME']);
   expect(t.entries(leader).at(-1).slice(3)).toEqual([{ error: NOT_STORED, code: 'SOLD_OUT' }]);

@@ -5,6 +5,9 @@ import { keysOf, script } from '../support.js';
 import type { Db, Row } from '../support.js';
 import { add, count, rows, startRows } from './support.js';
 
+/** Appends the command without waiting for a session, and does not resend it. */
+const once = { retry: false };
+
 test('only the leader runs a command, and a replay runs none', async () => {
   const t = await startRows();
   const ranOn: string[] = [];
@@ -45,6 +48,7 @@ describe('a command runs only if it will be appended', () => {
     let runs = 0;
     expect(await t.propose(t.followers()[0], (db) => (runs++, add(db)))).toBe(1);
     await t.clock.advance(500);
+    t.network.setFaults({});
     expect([runs, await t.read('1', count)]).toEqual([1, 1]);
   });
 
@@ -68,7 +72,7 @@ describe('a command runs only if it will be appended', () => {
     const t = await startRows(rows(), undefined, { maxUncommittedBytes: 10_000 });
     const fill = (db: Db) => db.b.set(String(add(db)), { text: 'x'.repeat(4000) }) && count(db);
     const release = t.holdEntries(t.leader());
-    const calls = Array.from({ length: 10 }, () => t.call(t.leader(), fill));
+    const calls = Array.from({ length: 10 }, () => t.call(t.leader(), fill, once));
     await t.clock.advance(100);
     expect(t.entries()).toHaveLength(3);
     release();
@@ -82,14 +86,14 @@ describe('the barrier', () => {
     const old = t.leader();
     // The followers store the entry, but never learn of its commit.
     t.network.block(({ to }) => to === old);
-    watch(t.call(old, add));
+    watch(t.call(old, add, once));
     await t.clock.advance(50);
     t.network.isolate(old);
     const [a, b] = t.followers();
     const unblock = t.network.block(({ type }) => type === 'appendEntriesResponse');
     await t.clock.until(() => [a, b].includes(t.leader()), 'a follower leads');
     // Its clock has been compared with the others', so only the barrier holds the command.
-    const call = watch(t.call(t.leader(), add));
+    const call = watch(t.call(t.leader(), add, once));
     await t.clock.advance(300);
     unblock();
     await t.clock.advance(1000);
@@ -188,14 +192,14 @@ describe('uncommitted writes', () => {
     const leader = t.leader();
     const disk = t.cluster.member(leader).storage;
     disk.hold();
-    const calls = [t.call(leader, add)];
+    const calls = [t.call(leader, add, once)];
     await t.clock.advance(5);
     const release = t.holdEntries(leader);
-    calls.push(t.call(leader, add));
+    calls.push(t.call(leader, add, once));
     await t.clock.advance(5);
     disk.release();
     expect(await t.run(calls[0]!)).toBe(1);
-    calls.push(t.call(leader, add));
+    calls.push(t.call(leader, add, once));
     await t.clock.advance(5);
     release();
     expect(await t.run(Promise.all(calls))).toEqual([1, 2, 3]);
@@ -205,7 +209,7 @@ describe('uncommitted writes', () => {
     const t = await startRows();
     const old = t.leader();
     t.network.isolate(old);
-    const lost = watch(t.call(old, (db) => db.b.set('lost', { n: add(db) + add(db) })));
+    const lost = watch(t.call(old, (db) => db.b.set('lost', { n: add(db) + add(db) }), once));
     await t.clock.advance(3000);
     t.network.heal();
     expect(await t.propose(t.leader(), add)).toBe(1);
@@ -237,7 +241,7 @@ describe('a session', () => {
     const t = await startRows(rows(), undefined, { sessionTimeoutMs: 4000 });
     const leader = t.leader();
     const id = await t.run(t.node(leader).registerSession());
-    await t.propose(leader, add);
+    await t.propose(leader, add, once);
     const release = when === 'is uncommitted' ? t.holdEntries(leader) : () => {};
     const sessionEntries = () =>
       t.cluster
@@ -245,7 +249,7 @@ describe('a session', () => {
         .storage.appends.flatMap(({ entries }) => entries.filter(({ type }) => type === EntryType.session));
     await t.clock.until(() => sessionEntries().length === 2, 'the session expires');
     await t.clock.advance(200);
-    const calls = [watch(t.call(leader, add, { session: { id, sequence: 1 } })), watch(t.call(leader, add))];
+    const calls = [watch(t.call(leader, add, { session: { id, sequence: 1 } })), watch(t.call(leader, add, once))];
     await t.clock.advance(50);
     release();
     await t.clock.advance(2000);

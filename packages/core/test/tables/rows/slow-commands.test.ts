@@ -83,7 +83,10 @@ describe('a command that outlasts the election timeout', () => {
   test('is reported as dropped to a caller without a session on the deposed leader, and its retry succeeds', async () => {
     const t = await startSlow(3);
     const id = t.leader();
-    await expect(t.propose(id, t.slow)).rejects.toMatchObject({ code: 'RAFT_PROPOSAL_DROPPED', maybeDone: false });
+    await expect(t.propose(id, t.slow, { retry: false })).rejects.toMatchObject({
+      code: 'RAFT_PROPOSAL_DROPPED',
+      maybeDone: false,
+    });
     expect(await t.propose(id, t.slow)).toBe(1);
   });
 
