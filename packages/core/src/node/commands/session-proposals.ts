@@ -2,7 +2,7 @@ import { SessionExpiredError } from '../../errors.js';
 import { EntryType } from '../../types.js';
 import type { Entry, LogIndex } from '../../types.js';
 import { encodeSessionCommands } from '../sessions/command-entries.js';
-import { decodeSessionCommand } from '../sessions/entries.js';
+import { decodeSessionCommand, positionOf } from '../sessions/entries.js';
 import { Rejection } from '../sessions/outcomes.js';
 import type { SessionPool } from '../sessions/pool.js';
 import type { SessionWindow } from '../sessions/window.js';
@@ -81,7 +81,7 @@ export class SessionProposals {
     for (let at = 0; at < entries.length; at++) {
       const { type, data, unstored } = entries[at]!;
       if (type !== EntryType.sessionCommand) continue;
-      const { id, sequence } = decodeSessionCommand(data);
+      const { id, sequence } = positionOf(data);
       const window = this.#busy.get(id)?.window;
       const proposal = window?.callOf(sequence);
       const outcome = outcomes[at];
