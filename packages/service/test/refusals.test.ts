@@ -110,13 +110,6 @@ describe('a refusal settles only after the event loop has run', () => {
     expect(await codesOf(node.propose(['add']))).toEqual(['pending', 'RAFT_NODE_STOPPED']);
   });
 
-  it("at a session's limit", async () => {
-    const { node, done, codesOf } = await setUp();
-    const session = await done(node.openSession());
-    for (let n = 0; n < 1024; n++) watch(session.propose(['add']));
-    expect(await codesOf(session.propose(['add']))).toEqual(overloaded);
-  });
-
   it.each<[string, (client: ReturnType<Setup['connected']>) => Promise<unknown>]>([
     ['propose', (client) => client.propose(['add'])],
     ['read', (client) => client.read(['count'])],

@@ -75,7 +75,7 @@ describe('propose applies a command once', () => {
     await ended(call);
     await cluster.clock.advance(500);
     expect(call.value).toBe(`pay@${cluster.member('2').machine.applied[1]!.index}`);
-    expect(['1', '2', '3'].map(texts)).toEqual(Array(3).fill(['open', 'pay']));
+    for (const each of ['1', '2', '3']) expect(texts(each)).toEqual(['open', 'pay']);
   });
 
   test('if the registration of its session is lost', async () => {
