@@ -129,7 +129,7 @@ describe('a segment', () => {
 
   test('that is the newest and corrupt is copied again from the cluster', async () => {
     const world = await archivedWorld();
-    flipBit(await archiveOrders(world, 'b', 'c', 'd'), 'ccc');
+    flipBit(await archiveOrders(world, 'b', 'c', 'd'), 'c'.repeat(100));
     await expect(world.feed()).rejects.toMatchObject(corrupt);
     await expect(world.prices()).rejects.toMatchObject(gone);
     await world.sync();

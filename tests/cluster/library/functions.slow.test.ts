@@ -77,13 +77,13 @@ test('a new node gets the state from a snapshot', async () => {
   await again.stop();
 });
 
-test('rejects a value that JSON cannot represent with its path, and an unknown function with its name', async () => {
-  expect(() => defineStateMachine({ initial: { since: new Date() }, commands: {}, queries: {} })).toThrow(
-    /initial\.since is a Date/,
+test('rejects a value that the codec cannot hold with its path, and an unknown function with its name', async () => {
+  expect(() => defineStateMachine({ initial: { since: /x/ }, commands: {}, queries: {} })).toThrow(
+    /initial\.since is a RegExp/,
   );
   const any = defineStateMachine({
     initial: {},
-    commands: { put: (_, value: unknown) => value, odd: () => new Map() },
+    commands: { put: (_, value: unknown) => value, odd: () => /x/ },
     queries: {},
   });
   const node = await startNode({
@@ -97,13 +97,13 @@ test('rejects a value that JSON cannot represent with its path, and an unknown f
   cycle.self = cycle;
   for (const [value, what] of [
     [Number.NaN, /\[1\] is NaN/],
-    [{ a: [1, 2n] }, /\[1\]\.a\[1\] is a bigint/],
+    [{ a: [1, /x/] }, /\[1\]\.a\[1\] is a RegExp/],
     [[undefined], /\[1\]\[0\] is undefined/],
     [cycle, /contains itself/],
   ] as const)
     await expect(node.propose(['put', value])).rejects.toThrow(what);
   expect(await node.propose(['put', { a: undefined, b: 1 }])).toEqual({ b: 1 });
-  await expect(node.propose(['odd'])).rejects.toThrow(/the result of odd is a Map/);
+  await expect(node.propose(['odd'])).rejects.toThrow(/the result of odd is a RegExp/);
   // @ts-expect-error there is no such function
   await expect(node.propose(['pot', 1])).rejects.toThrow(/unknown function pot; .* defines: put, odd/);
   await node.stop();

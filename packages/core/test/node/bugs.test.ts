@@ -159,7 +159,7 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
 
   test.each<[string, string, (db: Db) => unknown]>([
     ['NaN', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, { [SECRET]: Number.NaN })],
-    ['a Date', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, { at: new Date(0) })],
+    ['a RegExp', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, { at: /x/ })],
     ['a string as a row', 'a row of a that cannot be stored', (db) => db.a.set(SECRET, SECRET)],
     ['an undefined key', 'a key of a that is not a string', (db) => db.a.get(undefined as never)],
   ])('%s is reported at the call of db', async (_, problem, code) => {
@@ -174,7 +174,7 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
   test.each<[string, (db: Db) => unknown]>([
     ['a change in place', (db) => void (db.a.set('key', { n: 1 }).n += Number.NaN)],
     ['an index value that is removed in place', (db) => void delete db.b.set('key', { fee: 1 }).fee],
-    ['a Date as the result', () => new Date(0)],
+    ['a RegExp as the result', () => /x/],
     ['a promise as the result', () => Promise.resolve()],
   ])('%s is reported without the locations of the library', async (_, code) => {
     await start(release);

@@ -335,7 +335,7 @@ describe('a faulty migration', () => {
   test.each([
     ['returns nothing', () => {}, 'migrate must return the new state, not undefined'],
     ['returns a promise', () => Promise.resolve({}), 'migrate returned a promise'],
-    ['returns what cannot be stored', () => ({ shows: new Map() }), 'state.shows'],
+    ['returns what cannot be stored', () => ({ shows: /x/ }), 'state.shows'],
   ])('is found if it %s', async (_, migrate, message) => {
     t = await startTickets(v0, ['1']);
     await t.propose('1', 'sell', 'a', '1');
@@ -346,7 +346,7 @@ describe('a faulty migration', () => {
     [() => ({ a: {} }), 'a list of [key, state] pairs'],
     [() => [[1, {}]], 'whose keys are strings'],
     [() => ['a', 'b', 'a'].map((key) => [key, {}]), 'the key "a" twice'],
-    [() => [['a', { at: new Date(0) }]], 'cannot migrate the object "a"'],
+    [() => [['a', { at: /x/ }]], 'cannot migrate the object "a"'],
   ])('is found in the split %s', async (split, message) => {
     t = await startTickets(v1, ['1']);
     await t.propose('1', 'sell', 'a', '1');
