@@ -1,7 +1,7 @@
 // One of three processes that share a counter: GET reads it, POST adds one.
 import { createServer } from 'node:http';
 import type { ServerResponse } from 'node:http';
-import { defineStateMachine, NodeStoppedError, startNode, UnknownOutcomeError } from '@raft/core';
+import { defineStateMachine, RaftError, startNode } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { tcpTransport } from '@raft/transport-tcp';
 
@@ -32,7 +32,7 @@ async function answer(method: string | undefined, response: ServerResponse): Pro
     else response.writeHead(405, { allow: 'GET, POST' }).end();
   } catch (error) {
     // The client needs to know whether the increment may have been applied, because a retry would then count twice.
-    const unknown = error instanceof UnknownOutcomeError || (error instanceof NodeStoppedError && error.maybeDone);
+    const unknown = error instanceof RaftError && error.maybeDone;
     response.writeHead(unknown ? 504 : 503).end(`${(error as Error).message}\n`);
   }
 }

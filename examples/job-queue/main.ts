@@ -11,10 +11,7 @@ const start = (id: string) => startNode({ id, bootstrap, transport, storage: mem
 const nodes = await Promise.all([start('1'), start('2'), start('3')]);
 const [node, other] = nodes;
 
-// Only `add` needs a session to be applied exactly once. A duplicate `claim` times out, and `finish` is idempotent.
-const session = await node.openSession();
-for (const task of ['wash', 'rinse', 'dry']) await session.propose(['add', task]);
-await session.close();
+for (const task of ['wash', 'rinse', 'dry']) await node.propose(['add', task]);
 
 const lost = await other.propose(['claim', 200]);
 console.log(`a worker takes "${lost?.task}" and dies`);

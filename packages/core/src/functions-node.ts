@@ -16,11 +16,11 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
 > {
   /**
    * Replicates the command `[name, ...arguments]`, and resolves with its result once it is committed and applied on
-   * this node. A follower forwards it to the leader.
+   * this node. A follower forwards it to the leader. If the leader fails, the node retries, and it is applied once.
    *
    * If the command throws, rejects with {@link CommandRejectedError}, whose `cause` is a copy of the thrown value.
-   * After {@link UnknownOutcomeError}, the command may have been applied or may still be, so a retry can apply it
-   * twice; `openSession` makes retries safe. {@link RaftNode.propose} lists the other errors.
+   * After {@link UnknownOutcomeError}, the command may have been applied or may still be, so another call can apply
+   * it twice. {@link RaftNode.propose} lists the other errors.
    *
    * @example
    * ```ts
@@ -73,8 +73,8 @@ export interface FunctionsNode<Commands, Queries> extends Omit<
     options?: SubscribeOptions,
   ): () => void;
   /**
-   * Opens a session, whose `propose` retries after an unknown outcome and applies each command at most once. Close it
-   * after use. Throws like {@link RaftNode.propose}.
+   * Opens an explicit session, whose `propose` retries even where the node's own does not, as during a `whileLeader`
+   * job. Close it after use. Throws like {@link RaftNode.propose}.
    */
   openSession(options?: OpenSessionOptions): Promise<FunctionsSession<Commands>>;
 }
