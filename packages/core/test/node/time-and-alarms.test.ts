@@ -272,15 +272,16 @@ describe('an alarm', () => {
   });
 
   test.each([
-    [() => new Date(0), 'not object'],
+    [() => new Date(Number.NaN), 'not object'],
     [() => Number.NaN, 'not NaN'],
     [(show: { sold: string[] }) => show.sold.pop(), 'must not change the state'],
   ])('whose at is faulty is reported once for many objects: %s', async (at, message) => {
-    await start(v2With({ alarm: { at, run() {} } }));
+    t = await startTickets(v2With({ alarm: undefined }), ['1']);
     await t.run(t.node('1').proposeMany(['a', 'b', 'c'].map((key) => ['sell', key, '1'])));
+    await t.deploy(v2With({ alarm: { at, run() {} } }));
     await t.clock.advance(5000);
     expect(t.logged('alarm_failed')).toMatchObject([{ message: expect.stringContaining(message) }]);
-    expect(await t.readAll('sold', 'a')).toEqual(thrice(['1@2']));
+    expect(await t.read('1', 'sold', 'a')).toEqual(['1@2']);
   });
 });
 
