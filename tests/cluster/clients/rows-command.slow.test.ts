@@ -49,7 +49,7 @@ describe.each([
     expect(await run('rows user')).toEqual(failed(2, 'no such table; the tables are users, notes'));
     expect(await run('rows constructor')).toEqual(failed(2, 'no such table'));
     expect(await run('rows users --index byAge')).toEqual(failed(2, 'has no index byAge'));
-    expect(await run('rows users --index byCity --match [null]')).toEqual(failed(2, 'a string, a number'));
+    expect(await run('rows users --index byCity --match [null]')).toEqual(failed(2, 'invalid part of match'));
   });
 
   it('exports from the cluster and from a backup, and rejects an unknown table', async () => {
