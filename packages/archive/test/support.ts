@@ -150,9 +150,9 @@ export class World {
     };
   }
 
-  /** Resolves with the call's log index. */
+  /** Resolves with the call's log index. It uses no session, whose entries would shift the indexes that tests compare. */
   async call(...call: Call): Promise<number> {
-    await this.node.propose(call, patient);
+    await this.node.propose(call, { ...patient, retry: false });
     return this.node.status().appliedIndex;
   }
 
