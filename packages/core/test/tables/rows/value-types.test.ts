@@ -3,6 +3,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { defineObjects, defineStateMachine, structuredCodec, table } from '../../../src/index.js';
 import type { Codec, FunctionsStateMachine } from '../../../src/index.js';
+import { formatOf } from '../../../src/definitions/format.js';
+import { withoutReply } from '../../../src/definitions/log/row-entries.js';
 import { decodeThrown, encodeThrown } from '../../../src/internal.js';
 import { startTickets } from '../../node/support/tickets.js';
 import type { Tickets } from '../../node/support/tickets.js';
@@ -108,6 +110,24 @@ test('a member without Temporal holds back only Temporal values, until it has be
   await expect(t.propose('1', 'index', { day: true })).rejects.toMatchObject(waits('3'));
   await t.deploy(tables(), ['3']);
   await t.propose('1', 'put', day);
+});
+
+test('a first use waits briefly for the members', async () => {
+  const t = await startTickets(tables(), ['1']);
+  await addAbsentLearner(t);
+  const outcome = t
+    .node('1')
+    .propose(['echo', date])
+    .catch((error: unknown) => error);
+  await t.clock.advance(300);
+  await t.run(t.node('1').changeMembership({ remove: ['9'] }));
+  expect(await t.run(outcome)).toEqual(date);
+});
+
+test('a first use keeps the mark that stops earlier readers when it loses its result', () => {
+  const entry = (result: string) =>
+    `\x01["$rows","put",0,{"upgrade":"\\u0000upgrade the library to read this entry","types":1${result}},"a/k",[{"at":["\\u0000Date",5]}]]`;
+  expect(String(Buffer.from(withoutReply(formatOf(undefined), Buffer.from(entry(',"result":7')))))).toBe(entry(''));
 });
 
 const json: Codec<unknown> = {
