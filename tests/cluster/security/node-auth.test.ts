@@ -95,6 +95,7 @@ const withUnaryService = (options: TransportOptions) =>
   grpcTransport({ ...options, services: () => [{ name: 'test.Open', methods: {} }] });
 
 test.each<[string, object, RegExp]>([
+  ['a token outside of auth', { auth: undefined, clientTokens }, /use auth: { clientTokens }/],
   ['a transport that ignores auth', { transport: memoryNetwork().transport }, /^the transport does not use auth/],
   ['a transport object', { transport: existing }, /^the transport does not use auth/],
   ["the transport's clusterToken", { transport: withOptions({ clusterToken: { tokens: ['x'] } }) }, /^cannot combine/],

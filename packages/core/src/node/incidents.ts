@@ -150,7 +150,7 @@ export class Incidents {
     if (this.#hasReportedResultCodec) return;
     this.#hasReportedResultCodec = true;
     const cause =
-      failure === undefined ? 'the state machine has no resultCodec' : 'the resultCodec has thrown an error';
+      failure === undefined ? 'the state machine has no resultCodec' : 'the resultCodec cannot store a result';
     /** @event no_result_codec A retried command cannot return its result. Add or fix the state machine's `resultCodec`. */
     this.#logger(
       'warn',

@@ -44,11 +44,38 @@ export class SessionProposals {
     return this.#busy.values().every(({ window }) => window.isIdle);
   }
 
-  /** Numbers as many commands as there is room for. If the rest will never find room, fails it. */
-  number(proposal: Proposal, pool: SessionPool<Proposal>): void {
+  /**
+   * Numbers the commands of the queued proposals, as far as their sessions have capacity, and registers sessions for the rest.
+   * Returns the proposals that have nothing to send now.
+   */
+  number(queued: readonly Proposal[]): Proposal[] {
+    const idle: Proposal[] = [];
+    let waiting: Map<SessionPool<Proposal>, number> | undefined;
+    let isBlocked = false;
+    for (const proposal of queued) {
+      const { pool } = proposal;
+      // The node's session must not change the order of calls. Only those with `shed: false` pass a call that waits for it.
+      const mustWait = isBlocked && proposal.mayBeShed;
+      if (pool !== undefined && waiting?.has(pool) !== true) this.#number(proposal, pool);
+      const rest = proposal.data.length - proposal.numbered;
+      if (pool !== undefined && rest > 0 && !this.#failIfHopeless(proposal, pool)) {
+        (waiting ??= new Map()).set(pool, (waiting.get(pool) ?? 0) + rest);
+        isBlocked ||= pool.options.holdsOtherCalls;
+      }
+      if (mustWait || (pool !== undefined && proposal.nextRun() <= proposal.next)) idle.push(proposal);
+    }
+    for (const [pool, commands] of waiting ?? [])
+      for (let count = pool.missingFor(commands); count > 0; count--) this.#host.register(pool);
+    return idle;
+  }
+
+  #number(proposal: Proposal, pool: SessionPool<Proposal>): void {
+    // A large call is not in the queue while a part of it is being forwarded.
+    if (pool.unfinished && pool.unfinished.numbered >= pool.unfinished.data.length) pool.unfinished = undefined;
+    if (pool.unfinished && pool.unfinished.serial < proposal.serial) return;
     while (proposal.numbered < proposal.data.length) {
-      const window = pool.windows.find(hasRoom);
-      if (window === undefined) return this.#waitForRoom(proposal, pool);
+      const window = pool.windows.find(({ capacity }) => capacity > 0);
+      if (window === undefined) return void (pool.unfinished = proposal);
       // An idle session has no keep-alives. Checking it here saves a round trip.
       if (window.isIdle && !this.#host.hasSession(window.id)) pool.remove(window);
       else this.#numberIn(window, proposal, pool);
@@ -57,7 +84,7 @@ export class SessionProposals {
 
   #numberIn(window: SessionWindow<Proposal>, proposal: Proposal, pool: SessionPool<Proposal>): void {
     const { data, numbered: start } = proposal;
-    const commands = data.slice(start, start + window.room);
+    const commands = data.slice(start, start + window.capacity);
     const entries = encodeSessionCommands(window.id, window.next, window.firstUnacknowledged, commands);
     for (const entry of entries) {
       window.add(proposal, proposal.numbered);
@@ -69,11 +96,13 @@ export class SessionProposals {
     pool.options.used();
   }
 
-  #waitForRoom(proposal: Proposal, pool: SessionPool<Proposal>): void {
-    const { numbered, data, serial } = proposal;
-    if (pool.isClosed) proposal.fail(numbered, data.length, new SessionExpiredError(pool.lastId));
-    else if (serial < (pool.refusal?.serial ?? 0)) proposal.fail(numbered, data.length, pool.refusal!.error);
-    else for (let count = pool.missing; count > 0; count--) this.#host.register(pool);
+  /** Fails the commands without a number if they will never get one, and returns whether it did. */
+  #failIfHopeless(proposal: Proposal, { isClosed, lastId, refusal }: SessionPool<Proposal>): boolean {
+    if (!isClosed && proposal.serial >= (refusal?.serial ?? 0)) return false;
+    proposal.fail(proposal.numbered, proposal.data.length, isClosed ? new SessionExpiredError(lastId) : refusal!.error);
+    proposal.numbered = proposal.data.length;
+    proposal.mustStayInSession = true;
+    return true;
   }
 
   /** Settles the commands that were applied. `outcomes` has one element for each entry. */
@@ -140,5 +169,3 @@ export class SessionProposals {
     }
   }
 }
-
-const hasRoom = (window: SessionWindow<Proposal>): boolean => window.room > 0;

@@ -4,9 +4,10 @@ import type { Logger } from '../../logger.js';
 import type { LogIndex } from '../../types.js';
 import type { SessionEntry } from './entries.js';
 import { SessionPool } from './pool.js';
+import type { SessionWindow } from './window.js';
 
-/** Allows 16,384 commands in flight. The sessions after the first exist only during a burst. */
-const MAX_SESSIONS = 16;
+/** Together, they hold more commands than the default `maxPending`. Only a burst needs more than one. */
+const MAX_SESSIONS = 128;
 
 export interface NodeSessionHost {
   readonly clock: Clock;
@@ -22,10 +23,16 @@ export interface NodeSessionHost {
  * stay quiescent, and the first call after its expiry registers another one.
  */
 export class NodeSession {
-  readonly pool: SessionPool = new SessionPool({ maxSessions: MAX_SESSIONS, reopens: true, used: () => this.#used() });
+  readonly pool: SessionPool = new SessionPool({
+    maxSessions: MAX_SESSIONS,
+    reopens: true,
+    holdsOtherCalls: true,
+    used: () => this.#used(),
+  });
   readonly #host: NodeSessionHost;
   #timer: Timer | undefined;
-  #wasUsed = false;
+  /** For each session, its next number at the last check, and at the last acknowledgment. */
+  readonly #marks = new WeakMap<SessionWindow, { checked: number; acknowledged: number }>();
 
   constructor(host: NodeSessionHost) {
     this.#host = host;
@@ -39,28 +46,30 @@ export class NodeSession {
   }
 
   #used(): void {
+    if (this.#timer !== undefined || this.pool.isClosed) return;
     const { clock } = this.#host;
-    this.#wasUsed = this.#timer !== undefined;
-    if (!this.pool.isClosed) this.#timer ??= clock.setTimer(clock.now() + this.#host.idleMs(), () => this.#checkIdle());
+    this.#timer = clock.setTimer(clock.now() + this.#host.idleMs(), () => this.#acknowledgeIdle());
   }
 
-  /** A command acknowledges the earlier results. The last ones need an entry, or they would stay in every snapshot. */
-  #checkIdle(): void {
-    const [first, ...others] = this.pool.windows;
+  /** A command acknowledges the earlier results of its session. The last ones need an entry, or they would stay in every snapshot. */
+  #acknowledgeIdle(): void {
     this.#timer = undefined;
-    if (this.#wasUsed || !this.pool.windows.every(({ isIdle }) => isIdle)) return this.#used();
-    for (const window of others) {
-      this.pool.remove(window);
-      this.#propose({ kind: 'close', id: window.id });
+    for (const window of this.pool.windows) {
+      const { id, next } = window;
+      const marks = this.#marks.getOrInsert(window, { checked: 1, acknowledged: 1 });
+      if (marks.acknowledged === next) continue;
+      if (marks.checked < next || !window.isIdle) {
+        marks.checked = next;
+        this.#used();
+        continue;
+      }
+      marks.acknowledged = next;
+      this.#host.propose({ kind: 'keepAlive', id, firstUnacknowledged: next }).catch((error: unknown) => {
+        if (error instanceof SessionExpiredError || this.pool.isClosed) return;
+        this.#host.logger('debug', "cannot acknowledge the results of this node's calls; will retry", { error });
+        marks.acknowledged = 1;
+        this.#used();
+      });
     }
-    if (first !== undefined) this.#propose({ kind: 'keepAlive', id: first.id, firstUnacknowledged: first.next });
-  }
-
-  #propose(entry: SessionEntry): void {
-    this.#host.propose(entry).catch((error: unknown) => {
-      if (error instanceof SessionExpiredError || this.pool.isClosed) return;
-      this.#host.logger('debug', "cannot acknowledge the results of this node's calls; will retry", { error });
-      this.#used();
-    });
   }
 }

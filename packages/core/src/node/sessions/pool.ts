@@ -1,4 +1,5 @@
 import type { LogIndex } from '../../types.js';
+import { MAX_UNACKNOWLEDGED } from './table.js';
 import { SessionWindow } from './window.js';
 import type { NumberedCall } from './window.js';
 
@@ -7,6 +8,8 @@ export interface SessionPoolOptions {
   readonly maxSessions: number;
   /** Whether a new session replaces one that has expired. */
   readonly reopens: boolean;
+  /** Whether the node's other commands wait behind one that waits for a session of this pool. */
+  readonly holdsOtherCalls: boolean;
   /** Called when a session is added or gets a command. */
   used(): void;
 }
@@ -19,6 +22,8 @@ export class SessionPool<Call extends NumberedCall = NumberedCall> {
   lastId: LogIndex = 0;
   /** Whether no further session is added. */
   isClosed = false;
+  /** The last call whose commands did not all get a number at first. */
+  unfinished: Call | undefined;
   /** The registrations in flight. */
   registering = 0;
   /** Why the last registration was refused. The calls before `serial` were waiting for it, and fail in the same way. */
@@ -28,10 +33,10 @@ export class SessionPool<Call extends NumberedCall = NumberedCall> {
     this.options = options;
   }
 
-  /** How many sessions to register for commands that have found no room. */
-  get missing(): number {
-    if (this.isClosed || this.registering > 0) return 0;
-    return this.windows.length === 0 ? 1 : this.options.maxSessions - this.windows.length;
+  /** How many more sessions to register for this many waiting commands. */
+  missingFor(commands: number): number {
+    const needed = Math.min(Math.ceil(commands / MAX_UNACKNOWLEDGED), this.options.maxSessions - this.windows.length);
+    return needed - this.registering;
   }
 
   /** A session that is not needed anymore is left to expire. */

@@ -35,11 +35,11 @@ export class SessionWindow<Call extends NumberedCall = NumberedCall> {
   }
 
   /** How many more commands the cluster would accept in this session. */
-  get room(): number {
+  get capacity(): number {
     return this.firstUnacknowledged + MAX_UNACKNOWLEDGED - this.next;
   }
 
-  /** Gives the next number to a command. Requires `room`. */
+  /** Gives the next number to a command. Requires `capacity`. */
   add(call: Call, position: number): void {
     const slot = slotOf(this.next++);
     this.#calls[slot] = call;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { EntryType, PartialFailureError, StorageError } from '../../../src/index.js';
+import { CommandRejectedError, EntryType, PartialFailureError, StorageError } from '../../../src/index.js';
 import type { Message } from '../../../src/index.js';
 import { decodeSessionEntry } from '../../../src/node/sessions/entries.js';
 import { MAX_UNACKNOWLEDGED } from '../../../src/node/sessions/table.js';
@@ -181,18 +181,30 @@ describe('proposeMany', () => {
     expect(texts('3')).toEqual(['open', 'a', 'b']);
   });
 
-  test('sends a burst in a few round trips, and closes the extra sessions afterward', async () => {
+  test('sends a burst in a few round trips, and acknowledges each of its sessions afterward', async () => {
     await start({}, '3');
     cluster.network.setFaults({ delayMs: { min: 25, max: 25 } });
-    const commands = named(12 * MAX_UNACKNOWLEDGED);
+    const commands = named(20 * MAX_UNACKNOWLEDGED);
     const call = watch(node('3').proposeMany(commands));
-    // One session would need 12 writes of two round trips each.
+    // One session would need 20 writes of two round trips each.
     await cluster.clock.advance(3 * 100);
     expect([call.end, texts('3').slice(1)]).toEqual(['done', commands]);
     cluster.network.setFaults({});
     await cluster.clock.advance(2000);
     const count = (kind: string): number => kinds().filter((each) => each === kind).length;
-    expect(count('register') - count('close')).toBe(1);
+    expect([count('register'), count('keepAlive')]).toEqual([20, 20]);
+  });
+
+  test.each(['1', '3'])('is not overtaken by later calls on node %s while it waits for sessions', async (id) => {
+    await start({ maxMessageBytes: 4000 });
+    const session = (await ended(node(id).openSession())).value!;
+    for (const commands of [named(1), named(3 * MAX_UNACKNOWLEDGED)]) {
+      const before = texts(id).length;
+      const calls = [node(id).proposeMany(commands), node(id).propose('a', { retry: false }), session.propose('b')];
+      await cluster.clock.turn();
+      await ended(Promise.all([...calls, node(id).propose('c')]));
+      expect(texts(id).slice(before)).toEqual([...commands, 'a', 'b', 'c']);
+    }
   });
 
   test('does not apply commands after later ones if one of its sessions ends', async () => {
@@ -288,7 +300,7 @@ describe("the node's session", () => {
     expect(kinds('2')).toEqual(['register', 'close']);
   });
 
-  test('counts neither toward maxPending nor toward maxSessions', async () => {
+  test('needs no share of maxPending, and evicts no session of the application', async () => {
     await start({ maxPending: 1, maxSessions: 1 });
     const session = (await ended(node('1').openSession())).value!;
     for (const id of ['1', '2', '3']) expect((await ended(node(id).propose('a'))).end).toBe('done');
@@ -320,6 +332,23 @@ describe("the node's session", () => {
     for (const { storage } of cluster.members) storage.failAppend = undefined;
     await cluster.clock.advance(5000);
     expect((await ended(node('3').propose('accepted'))).end).toBe('done');
+  });
+
+  test('does not turn a rejection into a success if the resultCodec cannot hold it', async () => {
+    function machine() {
+      const inner = recorder();
+      const resultCodec = { encode: (result: unknown) => textCodec.encode(String(result)), decode: textCodec.decode };
+      const reject = (result: string) => (result.startsWith('hidden') ? new CommandRejectedError('no') : result);
+      return {
+        ...inner,
+        resultCodec,
+        apply: (entries: never) => (inner.apply(entries) as string[]).map(reject),
+      } as never;
+    }
+    cluster = testCluster({ machine, options: { retainedEntries: 1 } });
+    await cluster.elect();
+    await ended(node('3').propose('open'));
+    expect((await hideInSnapshot()).end).toBe('RAFT_RESULT_FORGOTTEN');
   });
 
   test.each(['encode', 'decode'])('survives a resultCodec whose %s throws', async (method) => {
