@@ -52,6 +52,25 @@ test('a new command can be proposed only once every member supports it', async (
   }
 });
 
+test('a restarted follower waits for the entry that has enabled a version while it was behind', async () => {
+  cluster = testCluster();
+  await cluster.elect();
+  for (const id of ['2', '1']) await upgrade(id, 2);
+  await endOf(cluster.member('1').node.transferLeadership('1'));
+  await endOf(cluster.member('1').node.propose('old'));
+  const unblock = cluster.network.block(
+    (message) => message.to === '3' && 'entries' in message && message.entries.length > 0,
+  );
+  await upgrade('3', 2);
+  const { node } = await upgrade('3', 2);
+  expect(versions()).toEqual([2, 2, 0]);
+  const call = watch(node.propose('v2'));
+  await cluster.clock.advance(100);
+  unblock();
+  await cluster.clock.advance(1000);
+  expect(call.end).toBe('done');
+});
+
 test('a session rejects a command that is too new and stays usable', async () => {
   cluster = testCluster({ ids: ['1'], options: upTo(1) });
   const { node } = await cluster.elect();
