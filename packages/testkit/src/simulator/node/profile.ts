@@ -68,6 +68,8 @@ export interface Profile {
   readonly plantsDifferences: boolean;
   /** See `nameCommands`. */
   readonly hasNamedCommands: boolean;
+  /** The `retry` option of the clients that have no session. */
+  readonly retry: boolean;
 }
 
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
@@ -135,6 +137,7 @@ export function drawProfile(rng: Rng, nodes: number | undefined, stormScale = 1)
     checkTimeScale: (extra.between(0.5, 4) * electionTimeoutMs.max) / 10_000,
     plantsDifferences: extra.chance(0.3),
     hasNamedCommands: extra.chance(0.4),
+    retry: extra.chance(0.5),
   };
 }
 

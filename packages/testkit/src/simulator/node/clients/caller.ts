@@ -20,7 +20,7 @@ export interface LoadScene {
   readonly leader: NodeMember | undefined;
   /** The current addresses of members. */
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
-  readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters'>;
+  readonly profile: Pick<Profile, 'load' | 'features' | 'node' | 'clockDrift' | 'voters' | 'retry'>;
   /** Calls that must be linearizable. */
   readonly history: Operation[];
   /** Reads from single replicas, which must be sequentially consistent. */
@@ -151,32 +151,39 @@ export abstract class SimulatedClient {
   async #attempt(member: NodeMember, command: Uint8Array, session?: SessionPosition): Promise<Outcome<unknown>> {
     const batch = this.#batch;
     if (batch?.member === member) return new Promise((settle) => batch.attempts.push({ command, session, settle }));
+    const { retry } = this.scene.profile;
     let appended: EntryPosition | undefined;
     const outcome = await this.#call(member, (node) =>
       node.propose(command, {
         timeoutMs: this.#timeoutMs(),
         session,
+        retry,
         onAppended: (index) => void (appended = { index, term: node.status().term }),
       } as InternalProposeOptions),
     );
+    if (retry && session === undefined) return ofRetriedCall(outcome);
     if (outcome.end === 'no' && appended !== undefined) this.scene.invariants.denials.record(member.id, appended);
     return outcome;
   }
 
   /** Proposes the commands once, with one call. Their sequence numbers are consecutive. */
   async #attemptMany(member: NodeMember, attempts: readonly BatchedAttempt[]): Promise<Outcome<unknown>[]> {
+    const { retry } = this.scene.profile;
+    const session = attempts[0]?.session;
     const appended: EntryPosition[] = [];
     const whole = await this.#call(member, (node) =>
       node.proposeMany(
         attempts.map(({ command }) => command),
         {
           timeoutMs: this.#timeoutMs(),
-          session: attempts[0]?.session,
+          session,
+          retry,
           onAppended: (index) => void appended.push({ index, term: node.status().term }),
         } as InternalProposeOptions,
       ),
     );
     const outcomes = attempts.map((_, position) => outcomeAt(whole, position));
+    if (retry && session === undefined) return outcomes.map(ofRetriedCall);
     // The callback does not name its command, so the positions are only known if it ran for all of them.
     if (appended.length < attempts.length) return outcomes;
     appended.forEach((entry, position) => {
@@ -344,6 +351,14 @@ function outcomeAt(whole: Outcome<unknown[]>, position: number): Outcome<unknown
   const own = whole.error.outcomes[position] as PromiseSettledResult<unknown>;
   if (own.status === 'fulfilled') return { end: 'done', value: own.value };
   return { end: mayBeDone(own.reason) ? 'unknown' : 'no', error: own.reason };
+}
+
+/**
+ * If the node's session has expired, an earlier attempt may have applied the command. `Denials` does not apply to such calls,
+ * because the entry of a command that is not applied can still commit, in a session that has ended.
+ */
+function ofRetriedCall(outcome: Outcome<unknown>): Outcome<unknown> {
+  return outcome.end === 'no' && isExpired(outcome.error) ? { ...outcome, end: 'unknown' } : outcome;
 }
 
 const codeOf = (error: unknown): string | undefined => (error instanceof RaftError ? error.code : undefined);
