@@ -7,6 +7,8 @@ import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
 import { drawOperatorProfile } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
+import { drawRetriesProfile } from './retries/draw.js';
+import { retriesCoverage, simulateRetries } from './retries/simulation.js';
 import { constraintsCoverage, drawRowsProfile, rowsCoverage } from './rows/node.js';
 import { drawTablesProfile, tablesCoverage } from './tables/node.js';
 import { drawVersionsProfile, versionsCoverage } from './versions/node.js';
@@ -28,6 +30,7 @@ export const levels: Levels = {
     drawProfile: drawCarelessProfile,
     coverage: carelessCoverage,
   },
+  retries: { simulate: simulateRetries, drawProfile: drawRetriesProfile, coverage: retriesCoverage },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
   downtime: deployment({ family: 'downtime' }),
