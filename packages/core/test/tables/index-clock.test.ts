@@ -14,6 +14,8 @@ const byDay = table<Row>().index('byDay', ({ dueAt }) => [new Date(dueAt).toISOS
 test.each([
   ['overdue', overdue],
   ['age', table<Row>().unique('age', ({ year }) => [new Date().getFullYear() - year])],
+  ['template', table<Row>().index('template', ({ at }) => [`${Date.now() - at} ms`])],
+  ['nested', table<Row>().index('nested', ({ at }) => [`it's ${[{ at }].map(() => `//${at}`)} ${Date.now()}`])],
   ['past', table<Row>().index('past', ({ at }) => at < Temporal.Now.instant().epochMilliseconds && [at])],
 ])('the index %s is refused, because it reads the clock', (name, tasks) => {
   expect(define(tasks)).toThrow(`the index tasks.${name} reads the clock`);
@@ -23,6 +25,13 @@ test('an index may convert a stored or fixed time', () => {
   const parsed = table<Row>().index('parsed', ({ day }) => [new Date(`${day}T00:00:00Z`).getTime()]);
   const recent = table<Row>().index('recent', ({ at }) => at >= new Date('2024-01-01').getTime() && [at]);
   for (const tasks of [byDay, parsed, recent]) expect(define(tasks)).not.toThrow();
+});
+
+test('the text of a template literal is not code', () => {
+  const text = table<Row>().index('text', ({ at }) => [
+    `Date.now() \${Date.now()} \` ${at && `new Date()`} Date.now()`,
+  ]);
+  expect(define(text)).not.toThrow();
 });
 
 test('a later version may correct an index', () => {
@@ -44,6 +53,8 @@ test.each<[string, (row: Row) => Row]>([
   ['getMonth', ({ at }) => [at.getUTCFullYear(), at.getMonth()]],
   ['setHours', ({ at }) => [new Date(at).setHours(0, 0, 0, 0)]],
   ['toLocaleDateString', ({ at }) => [at.toLocaleDateString('sv')]],
+  ['toLocaleTimeString', ({ at }) => [at.toLocaleTimeString('sv', { hour: '2-digit', minute: '2-digit' })]],
+  ['getFullYear', ({ at }) => [`${at.getFullYear()}-Q1`]],
 ])('a node outside UTC refuses an index that calls %s, but a client does not', async (method, of) => {
   inZone(0, -60);
   expect(by(of)).not.toThrow();
@@ -64,8 +75,11 @@ test('a node in UTC accepts an index by the local day', async () => {
 
 test('a node outside UTC accepts an index that names its time zone', async () => {
   inZone(300, 240);
+  const paris = { timeZone: 'Europe/Paris' };
   const named = by(({ at }) => [
     at.getUTCDate(),
+    at.toLocaleDateString('en-CA', paris),
+    at.toLocaleDateString('en-CA', { month: 'long', ...paris }),
     at.toLocaleDateString('sv', { timeZone: 'Europe/Paris' }),
     at.toTemporalInstant().toZonedDateTimeISO('Europe/Paris').toPlainDate(),
   ]);
