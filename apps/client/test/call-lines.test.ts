@@ -17,12 +17,10 @@ interface Setup {
   readonly signal?: AbortSignal;
   /** Runs before each call is applied, and may fail it. */
   onCall?(number: number, options: Required<CallOptions>, values: unknown[]): unknown;
-  /** The `stateMachineVersion` in the status of each of the servers `a` and `b`. */
-  versionOf?(server: string): unknown;
 }
 
 /** Imports through a fake client. `error` is what `--output json` prints. */
-async function run(input: string | Buffer, { batch = 2, skip = 0, signal, onCall, versionOf }: Setup = {}) {
+async function run(input: string | Buffer, { batch = 2, skip = 0, signal, onCall }: Setup = {}) {
   const file = join(temporaryDirectory(), 'input');
   writeFileSync(file, input);
   const batches: unknown[][] = [];
@@ -35,10 +33,9 @@ async function run(input: string | Buffer, { batch = 2, skip = 0, signal, onCall
       return Buffer.from('{}');
     },
   };
-  const client = { status: async (server: string) => ({ stateMachineVersion: await versionOf?.(server) }) };
   const error = await callWithLines(
     { command: 'call-lines', name: 'insert', args: [], file, batch, skip },
-    { app: () => app, client, attempts: { responded: new Set(['a', 'b']) } } as unknown as Connection,
+    { app: () => app } as unknown as Connection,
     { output: 'text' } as CommonOptions,
     { stdout: expect.unreachable as never, warn: expect.unreachable, ...(signal && { interrupted: () => signal }) },
   ).then(
@@ -152,11 +149,10 @@ test('accepts a --skip up to the last line', async () => {
 
 describe('a rejected batch', () => {
   const numbers = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-  const rows = { active: 1, replicate: 'rows' };
-  const rejecting = (isBad: (values: unknown[]) => boolean): Setup => ({
+  const rejecting = (isBad: (values: unknown[]) => boolean, maybeDone = false): Setup => ({
     batch: 7,
-    versionOf: () => rows,
-    onCall: async (_number, _options, values) => isBad(values) && Promise.reject(new CommandRejectedError('bad')),
+    onCall: async (_number, _options, values) =>
+      isBad(values) && Promise.reject(new CommandRejectedError('bad', { maybeDone })),
   });
 
   test.each(numbers)('is halved until only line %d is left, and the lines before it are applied once', async (bad) => {
@@ -183,20 +179,12 @@ describe('a rejected batch', () => {
     });
   });
 
-  test.each<[string, (isAfter: boolean, server: string) => object]>([
-    ['the version logs commands', () => ({ active: 1 })],
-    ['the cluster has switched to rows since', (isAfter) => (isAfter ? { ...rows, active: 2 } : { active: 1 })],
-    ['it has switched to commands and back', (isAfter) => ({ ...rows, active: isAfter ? 3 : 1 })],
-    ['one server has switched to commands', (isAfter, server) => (isAfter && server === 'b' ? { active: 2 } : rows)],
-    ['a server does not respond', (isAfter) => (isAfter ? Promise.reject(new TimeoutError('no response')) : rows)],
-  ])('is not sent again if %s', async (_, versionOf) => {
-    let isAfter = false;
-    const setup = {
-      ...rejecting(() => !isAfter && (isAfter = true)),
-      versionOf: (at: string) => versionOf(isAfter, at),
-    };
-    const message = expect.stringContaining('stopped at lines 1-7');
-    expect(await run(numbers.join('\n'), setup)).toMatchObject({ batches: [], error: { message } });
+  test('is not sent again if it may have changed the state', async () => {
+    const result = await run(
+      numbers.join('\n'),
+      rejecting((values) => values.includes(7), true),
+    );
+    expect(result).toMatchObject({ batches: [], error: { message: expect.stringContaining('stopped at lines 1-7') } });
   });
 
   test('says that an array on the first line is one item', async () => {

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineTables, startNode, structuredCodec, table } from '@raft/core';
+import { defineStateMachine, defineTables, startNode, structuredCodec, table } from '@raft/core';
 import type { Codec } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { nodeService } from '@raft/service';
@@ -150,6 +150,23 @@ it.each([
   const lines = ['a', 'b', null, 'd'].map((key) => JSON.stringify({ key, row: {} }));
   expect(await run('call put --lines', lines.join('\n'))).toEqual(failed(1, `stopped at ${where}`));
   expect([await node.read(['get', 'a']), await node.read(['get', 'd'])]).toEqual([first, undefined]);
+});
+
+it('names the rejected line of an import into a definition without a version', async () => {
+  const { node, run } = await started(
+    defineStateMachine({
+      initial: { added: [] as number[] },
+      commands: {
+        add(state, numbers: number[]) {
+          state.added.push(...numbers);
+          if (numbers.includes(3)) throw new Error('bad');
+        },
+      },
+      queries: { added: (state) => state.added },
+    }) as never,
+  );
+  expect(await run('call add --lines', '1\n2\n3\n4')).toEqual(failed(1, 'stopped at line 3 '));
+  expect(await node.read(['added'] as never)).toEqual([1, 2]);
 });
 
 it('passes and prints values of the types that --types names', async () => {

@@ -12,7 +12,6 @@ import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 import { describeResult, propose } from './call.js';
 import type { CommandContext } from './context.js';
-import { rowsVersion } from './rows-version.js';
 
 /** Sends one batch at a time, so that after a failure, the applied lines are a prefix of the input. */
 export async function callWithLines(
@@ -32,8 +31,7 @@ export async function callWithLines(
     warn(text);
     warnOnce = () => {};
   };
-  let firstVersion: number | undefined;
-  /** With rows, a rejected call has changed nothing, so its halves can be sent again until one line is left. */
+  /** If a rejected call has changed nothing, its halves are sent again until one line is left. */
   async function send(batch: Batch): Promise<void> {
     signal?.throwIfAborted();
     state.pending = batch;
@@ -42,9 +40,7 @@ export async function callWithLines(
       response = await propose({ name, args: [...args, batch.values] }, connection.app(), callOptions);
     } catch (error) {
       const isRejected = error instanceof RaftError && error.code === 'RAFT_COMMAND_REJECTED';
-      if (!isRejected || batch.lines.length === 1 || firstVersion === undefined) throw error;
-      // The call may have run in a later version, which logs commands.
-      if ((await rowsVersion(connection, callOptions)) !== firstVersion) throw error;
+      if (!isRejected || error.maybeDone || batch.lines.length === 1) throw error;
       state.pending = undefined;
       for (const half of halvesOf(batch)) await send(half);
       return;
@@ -58,10 +54,7 @@ export async function callWithLines(
   }
   const ticker = setInterval(() => progress?.(`${state.lines} lines${input.share()}`), 1000);
   try {
-    for await (const batch of reader.batches(input.chunks)) {
-      if (calls === 0) firstVersion = await rowsVersion(connection, callOptions);
-      await send(batch);
-    }
+    for await (const batch of reader.batches(input.chunks)) await send(batch);
   } catch (error) {
     throw explain(error, state, reader.line, signal?.aborted === true);
   } finally {
