@@ -36,18 +36,19 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   const [importing = '', exporting = '', correcting = ''] = blocksOf(recipes)
     .filter(({ language }) => language === 'sh')
     .map(({ text }) => text.trim());
-  const failure = (code: number, text: string) => ({ code, stderr: expect.stringContaining(text) });
+  const failure = (code: number, text: string) => ({ code, stderr: expect.stringMatching(text) });
   await Promise.all(['1', '2', '3'].map((id) => start(`node server.ts ${id}`).says(/leader/)));
 
-  // The final export shows that none of these files has left a row.
-  const first = lineOf('eve');
+  // The final export shows that only the lines before a rejected one have left a row.
+  const kept = [1, 2, 3, 4].map((n) => lineOf(`zoe-${n}`));
+  const [first, atSecond] = [lineOf('eve'), 'stopped at line 2 .*'];
   for (const [content, code, problem] of [
     ['', 2, 'the input is empty'],
     [`${first}{"key":"x","row":{"email":"x@example.com","cents":12345678901234567.89}}`, 2, 'line 2 has 1234'],
-    [first + lineOf('x', undefined, 'orders'), 1, 'it is a row of orders'],
-    [first + lineOf('eve', 'new@example.com'), 1, 'RAFT_DUPLICATE_KEY'],
-    [`${first}{"key":"x","row":{"email":"x@example.com","cents":"5"}}`, 1, 'because of line 2'],
-    [`${first}{"key":7,"row":{"email":"x@example.com"}}`, 1, 'string'],
+    [kept[0] + lineOf('x', undefined, 'orders'), 1, `${atSecond}it is a row of orders`],
+    [kept[1] + lineOf('zoe-2', 'new@example.com'), 1, `${atSecond}RAFT_DUPLICATE_KEY`],
+    [`${kept[2]}{"key":"x","row":{"email":"x@example.com","cents":"5"}}`, 1, `${atSecond}cents`],
+    [`${kept[3]}{"key":7,"row":{"email":"x@example.com"}}`, 1, `${atSecond}string`],
   ] as const) {
     writeFileSync(join(cwd, 'users.jsonl'), content);
     expect(await start(importing).ended).toMatchObject(failure(code, problem));
@@ -55,15 +56,17 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   writeFileSync(join(cwd, 'users.jsonl'), lines.with(1500, lineOf('x', 'ada@example.com')).join(''));
   const { code, stderr } = await start(`${importing} --output json`).ended;
   const cause = { code: 'RAFT_DUPLICATE_VALUE', table: 'users', key: 'x', index: 'byEmail' };
-  expect([code, JSON.parse(stderr)]).toMatchObject([1, { error: { cause, skip: 1000 } }]);
+  expect([code, JSON.parse(stderr)]).toMatchObject([1, { error: { cause, skip: 1500 } }]);
   writeFileSync(join(cwd, 'users.jsonl'), lines.join(''));
-  await type(`${importing} --skip 1000`);
+  await type(`${importing} --skip 1500`);
 
   await type(correcting);
   expect(await start(correcting).ended).toMatchObject(failure(1, 'the email is ada@example.org'));
   await type(exporting);
   const exported = readFileSync(join(cwd, 'users.jsonl'), 'utf8').split(/(?<=\n)/);
-  const expected = lines.with(0, lineOf('ada', 'ada@example.org')).map((line) => `{"table":"users",${line.slice(1)}`);
+  const expected = [...lines, ...kept]
+    .with(0, lineOf('ada', 'ada@example.org'))
+    .map((line) => `{"table":"users",${line.slice(1)}`);
   expect([exported.length, exported.findIndex((line, at) => line !== expected[at])]).toEqual([expected.length, -1]);
 
   const live = start('node live.ts');
