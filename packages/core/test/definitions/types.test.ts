@@ -116,6 +116,14 @@ function versions() {
   defineTables({ ...next, queries: { order: (db) => db.orders.get('a') } });
   // @ts-expect-error -- The old command returns a boolean.
   defineTables({ ...next, commands: { close: (db) => db.orders.count() } });
+  defineTables({
+    ...next,
+    commands: {
+      close() {
+        throw new Error('retired');
+      },
+    },
+  });
   defineTables({ ...next, queries: { newOrder: (db) => db.orders.get('a') } });
   defineTables({
     ...next,
