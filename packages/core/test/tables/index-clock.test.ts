@@ -15,7 +15,7 @@ test.each([
   ['overdue', overdue],
   ['age', table<Row>().unique('age', ({ year }) => [new Date().getFullYear() - year])],
   ['template', table<Row>().index('template', ({ at }) => [`${Date.now() - at} ms`])],
-  ['nested', table<Row>().index('nested', ({ at }) => [`it's ${[{ at }].map(() => `//${at}`)} ${Date.now()}`])],
+  ['nested', table<Row>().index('nested', ({ at }) => [`it's ${[{ at }].map(() => `//${at}`)[0]} ${Date.now()}`])],
   ['past', table<Row>().index('past', ({ at }) => at < Temporal.Now.instant().epochMilliseconds && [at])],
 ])('the index %s is refused, because it reads the clock', (name, tasks) => {
   expect(define(tasks)).toThrow(`the index tasks.${name} reads the clock`);
@@ -78,9 +78,9 @@ test('a node outside UTC accepts an index that names its time zone', async () =>
   const paris = { timeZone: 'Europe/Paris' };
   const named = by(({ at }) => [
     at.getUTCDate(),
+    at.toLocaleDateString('sv', { timeZone: 'Europe/Paris' }),
     at.toLocaleDateString('en-CA', paris),
     at.toLocaleDateString('en-CA', { month: 'long', ...paris }),
-    at.toLocaleDateString('sv', { timeZone: 'Europe/Paris' }),
     at.toTemporalInstant().toZonedDateTimeISO('Europe/Paris').toPlainDate(),
   ]);
   await (await startRows(named, ['1'])).expectHealthy();

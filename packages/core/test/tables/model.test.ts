@@ -43,11 +43,11 @@ function modelOf(rows: Map<string, Row>, committed: Map<string, Row> | undefined
     list(options: ListOptions) {
       const { index, match = [], before, after, reverse, limit } = options;
       const types = typesIn(rows, options);
-      const known = [...types, ...typesIn(committed ?? rows, options)];
-      const isOpen = index !== undefined && options.from === '' && !known.includes('string');
+      const known = new Set([...types, ...typesIn(committed ?? rows, options)]);
+      const isOpen = index !== undefined && options.from === '' && !known.has('string');
       const from = isOpen ? -Infinity : options.from;
       for (const bound of isOpen ? [before] : [from, before])
-        if (bound !== undefined && committed && types.length > 0 && !known.includes(typeof bound))
+        if (bound !== undefined && committed && types.length > 0 && !known.has(typeof bound))
           throw new Error(WRONG_BOUND);
       const sign = reverse ? -1 : 1;
       const found = [...rows].flatMap(([key, row]) => {
