@@ -52,7 +52,7 @@ export class LogRecord {
         if (kind === 'register' && table.size <= size) count('sessionsEvicted');
         else if (table.size < size) count(kind === 'close' ? 'sessionsClosed' : 'sessionsExpired');
       } else if (verdict.kind === 'repeat') count('duplicatesSkipped');
-      else if (verdict.kind === 'reject') count(table.has(positionOf(entry.data).id) ? 'lateCopies' : 'sessionsMissed');
+      else if (verdict.kind === 'reject' && !table.has(positionOf(entry.data).id)) count('sessionsMissed');
     }
     return table;
   }

@@ -22,7 +22,6 @@ export const retriesCoverage = (): SituationCounter =>
       'rejections',
       'callsRetried',
       'duplicatesSkipped',
-      'lateCopies',
       'resultsAfterSnapshot',
       'bursts',
       'cleanStops',
