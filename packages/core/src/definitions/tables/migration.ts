@@ -1,31 +1,35 @@
 import { findDifference } from '../../serializer/difference.js';
-import { isObject } from '../../serializer/objects.js';
+import { isBuffer, isObject, withContents } from '../../serializer/objects.js';
 import { requireSync } from '../../util/callbacks.js';
 import { checkObject } from '../../util/check-arguments.js';
+import { isBytes } from '../../util/realms.js';
 import { copyAnyState } from '../format.js';
-import type { Format } from '../format.js';
 import { LazyRow } from '../keyed/sorted-map.js';
 import type { Guard, Item, Model } from '../model.js';
 import { itemsOf } from '../keyed/pairs.js';
 import { boundsOf } from './range.js';
 import { idOf, keyOf, nameOf, tableOf } from '../keyed/row-ids.js';
-import type { Schema, TableSchema } from './schema.js';
+import type { TableSchema } from './schema.js';
 
 /** Returns the rows that `items` of the previous version become, in order. Each row is converted on first use. */
 export function migrateToTables(before: Model, model: Model, items: readonly Item[], guard: Guard): Item[] {
-  if (before.schema !== undefined) return migrateRows(before.schema, model, items, guard);
-  return before.isKeyed ? splitObjects(before, model, items, guard) : splitState(model, items[0]!.state, guard);
+  if (before.schema !== undefined) return migrateRows(before, model, items, guard);
+  return before.isKeyed ? splitObjects(before, model, items, guard) : splitState(before, model, items[0]!.state, guard);
 }
 
-function migrateRows(before: Schema, model: Model, items: readonly Item[], guard: Guard): Item[] {
+function migrateRows(before: Model, model: Model, items: readonly Item[], guard: Guard): Item[] {
   const schema = model.schema!;
+  // Every format holds JSON. Otherwise, each of the built-in ones holds values that the others would change or refuse.
+  const checksKeptRows = Boolean(before.format.types) && before.format.types !== model.format.types;
   const load = (old: unknown, id: string): unknown =>
     old &&
     guard(
       () => nameOf(id),
       () => {
         const { migrate } = schema.tableOf(id)!;
-        return schema.rows.accept(id, requireSync(migrate!(before.rows.copy(old), keyOf(id)), 'migrate'));
+        const row = before.schema!.rows.copy(old);
+        if (migrate === undefined) return accept(model, id, row, true);
+        return accept(model, id, requireSync(migrate(row, keyOf(id)), 'migrate'), mayLoseBuffer(before, model, old));
       },
     );
   const rows: Item[] = [];
@@ -38,23 +42,28 @@ function migrateRows(before: Schema, model: Model, items: readonly Item[], guard
       const name = tableOf(item.key);
       [table, end] = [schema.tables.get(name), boundsOf({ name }).high];
       // With `replicate: 'rows'`, there may be rows of a table that only another release defines. Only `migrate` drops rows.
-      isKept = table !== undefined || !before.tables.has(name);
+      isKept = table !== undefined || !before.schema!.tables.has(name);
       if (isKept && table === undefined && model.rowEncoding === undefined)
         guard(() => `the table ${name}`, rejectUnknownTable);
     }
-    if (isKept) rows.push(table?.migrate === undefined ? item : new LazyRow(item, load));
+    if (isKept) rows.push(table && (table.migrate || checksKeptRows) ? new LazyRow(item, load) : item);
   }
   return rows;
 }
 
-/** The migration of a table that has none, in a version with another built-in format. */
-export const keepRow =
-  (format: Format): ((row: object) => object) =>
-  (row: object): object => {
-    const difference = findDifference(row, format.copy(row, 'row'), 'row');
-    if (difference === undefined) return row;
-    throw new Error(`${difference}: convert it in migrate, or keep the codec and replicate of previous`);
-  };
+/** `structuredCodec()` turns a `Buffer` into a `Uint8Array`. Released migrations rely on that, but only for one that they create. */
+const mayLoseBuffer = (before: Model, model: Model, old: unknown): boolean =>
+  before.format.types === 'all' &&
+  model.format.types === true &&
+  [...withContents([old])].some((value) => isBytes(value) && isBuffer(value));
+
+/** Returns the copy to store. If `mustBeExact`, throws if that differs from `row`. */
+function accept(model: Model, id: string, row: unknown, mustBeExact: boolean): object {
+  const stored = model.schema!.rows.accept(id, row);
+  const difference = mustBeExact ? findDifference(row, stored, 'row') : undefined;
+  if (difference === undefined) return stored;
+  throw new Error(`${difference}: convert it in the migration, or keep the codec and replicate of previous`);
+}
 
 function rejectUnknownTable(): never {
   throw new Error(
@@ -73,7 +82,8 @@ function splitObjects(before: Model, model: Model, items: readonly Item[], guard
       () => `the object ${JSON.stringify(key)}`,
       () => {
         const rows = callSplit(model, copyAnyState(before.format, old), key);
-        return new Map(rows.map(([name, row]) => [name, schema.rows.accept(idOf(name, key), row)]));
+        const mustBeExact = mayLoseBuffer(before, model, old);
+        return new Map(rows.map(([name, row]) => [name, accept(model, idOf(name, key), row, mustBeExact)]));
       },
     );
   const objects = items.map((item) => new LazyRow(item, split));
@@ -85,12 +95,13 @@ function splitObjects(before: Model, model: Model, items: readonly Item[], guard
   return rows;
 }
 
-function splitState(model: Model, old: unknown, guard: Guard): Item[] {
+function splitState(before: Model, model: Model, old: unknown, guard: Guard): Item[] {
   const schema = model.schema!;
+  const mustBeExact = mayLoseBuffer(before, model, old);
   const load = (row: unknown, id: string): unknown =>
     guard(
       () => 'the state',
-      () => schema.rows.accept(id, row),
+      () => accept(model, id, row, mustBeExact),
     );
   const split = (): Item[] => {
     const results = new Map(callSplit(model, old));

@@ -186,6 +186,7 @@ describe('versions with different formats', () => {
 
   test.for<[object, object, unknown, string]>([
     [{}, structured, bytes, 'row.value is a Buffer, but is restored as a Uint8Array'],
+    [{}, { ...structured, migrate: { a: (row: Row) => ({ ...row }) } }, bytes, 'row.value is a Buffer, but'],
     [{}, structured, day, 'which structuredCodec cannot hold'],
     [{}, logged, date, 'row.value is a Date, which JSON cannot hold'],
     [structured, {}, Number.NaN, 'row.value is NaN'],
@@ -194,6 +195,34 @@ describe('versions with different formats', () => {
     const t = await startTickets(tables(before), ['1']);
     await t.propose('1', 'put', value);
     await expect(t.restart('1', next(before, own))).rejects.toThrow(message);
+  });
+
+  test.for<[object, object]>([
+    [{}, structured],
+    [structured, {}],
+  ])('a kept row need not satisfy the constraints of its table: %#', async ([before, own]) => {
+    const validate = () => ({ issues: [{ message: 'required' }] });
+    const strict = { a: table({ '~standard': { version: 1, vendor: 'test', validate } }), b: table() };
+    const t = await startTickets(tables(before), ['1']);
+    await t.propose('1', 'put', 1);
+    await t.deploy(next(before, { ...own, tables: strict }));
+    expect([t.versions(), await t.read('1', 'get')]).toEqual([[2], 1]);
+  });
+
+  test.for(definitions.slice(1))('a split of %s must not lose a Buffer', async ([, previous, key]) => {
+    const t = await startTickets(previous, ['1']);
+    await t.propose('1', 'put', ...key, bytes);
+    const split = (old: Row) => (key.length > 0 ? { a: old } : { a: [['k', old]], b: [] });
+    await expect(t.restart('1', tables({ ...structured, previous, split }))).rejects.toThrow('row.value is a Buffer');
+  });
+
+  test('a migration can convert a Buffer for structuredCodec(), or create one', async () => {
+    const t = await startTickets(tables(), ['1']);
+    await t.propose('1', 'put', bytes);
+    await t.propose('1', 'index', {});
+    const migrate = { a: ({ value }: { value: Buffer }) => ({ value: new Uint8Array(value) }), b: () => ({ bytes }) };
+    await t.deploy(next({}, { ...structured, migrate }));
+    expect([t.versions(), await t.read('1', 'get')]).toStrictEqual([[2], new Uint8Array(bytes)]);
   });
 
   test('a version can remove structuredCodec(), and then holds the other types', async () => {
