@@ -124,6 +124,16 @@ test('a first use waits briefly for the members', async () => {
   expect(await t.run(outcome)).toEqual(date);
 });
 
+test('first uses of different types share one wait', async () => {
+  const t = await startTickets(tables(), ['1']);
+  await addAbsentLearner(t);
+  const calls = [date, day, date, day, 'plain'].map((value) => t.node('1').propose(['echo', value]));
+  const outcomes = Promise.allSettled(calls);
+  await t.clock.advance(1500);
+  expect(await Promise.race([calls.at(-1), 'waiting'])).toBe('plain');
+  expect((await outcomes).filter(({ status }) => status === 'rejected')).toHaveLength(4);
+});
+
 test('a first use keeps the mark that stops earlier readers when it loses its result', () => {
   const entry = (result: string) =>
     `\x01["$rows","put",0,{"upgrade":"\\u0000upgrade the library to read this entry","types":1${result}},"a/k",[{"at":["\\u0000Date",5]}]]`;

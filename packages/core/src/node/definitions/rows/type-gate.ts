@@ -21,7 +21,7 @@ export function typeGate(host: { readonly options: ResolvedOptions; readonly raf
     const others = [...membersOf(raft.configuration)].filter((id) => id !== options.raft.id);
     const lacking = others.filter((id) => decodeTypeLevel(raft.commandNamesOf(id)) < level).join(', ');
     if (lacking === '') return undefined;
-    const [key, now] = [`${raft.term} ${level} ${lacking}`, options.clock.now()];
+    const [key, now] = [`${raft.term} ${others.join()}`, options.clock.now()];
     if (wait.key !== key) wait = { key, until: now + MAX_REPORT_WAIT_MS };
     if (now < wait.until) return new Promise((resolve) => void options.clock.setTimer(now + RETRY_MS, resolve));
     const [value, needed] =
