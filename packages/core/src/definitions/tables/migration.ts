@@ -59,7 +59,7 @@ const mayLoseBuffer = (before: Model, model: Model, old: unknown): boolean =>
 
 /** Returns the copy to store. If `mustBeExact`, throws if that differs from `row`. */
 function accept(model: Model, id: string, row: unknown, mustBeExact: boolean): object {
-  const stored = model.schema!.rows.accept(id, row);
+  const stored = model.schema!.rows.accept(id, row, true);
   const difference = mustBeExact ? findDifference(row, stored, 'row') : undefined;
   if (difference === undefined) return stored;
   throw new Error(`${difference}: convert it in the migration, or keep the codec and replicate of previous`);

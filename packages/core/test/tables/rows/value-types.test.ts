@@ -6,6 +6,7 @@ import type { Codec, FunctionsStateMachine } from '../../../src/index.js';
 import { formatOf } from '../../../src/definitions/format.js';
 import { withoutReply } from '../../../src/definitions/log/row-entries.js';
 import { decodeThrown, encodeThrown } from '../../../src/internal.js';
+import { traitsOf } from '../../../src/node/machine/traits.js';
 import { startTickets } from '../../node/support/tickets.js';
 import type { Tickets } from '../../node/support/tickets.js';
 import { scripted } from '../support.js';
@@ -174,7 +175,7 @@ test('a remote error keeps Temporal values and Buffers, except where a session s
   expect(sent(true)).toStrictEqual({ bytes: new Uint8Array(bytes), date });
 });
 
-test('a custom codec that rounds a Temporal value rejects the command', async () => {
+describe('a custom codec that rounds Temporal values', () => {
   const codec: Codec<unknown> = {
     encode: json.encode,
     decode: (text) =>
@@ -182,10 +183,46 @@ test('a custom codec that rounds a Temporal value rejects the command', async ()
         key === 'value' ? Temporal.Instant.from(value).round('second') : value,
       ),
   };
-  const put = (db: Db, ms: number) => void db.a.set('k', { value: Temporal.Instant.fromEpochMilliseconds(ms) });
-  const t = await startTickets(tables({ codec, commands: { put } }), ['1']);
-  await t.propose('1', 'put', 1000);
-  await expect(t.propose('1', 'put', 1750)).rejects.toThrow('store only values that the codec preserves');
+  const at = (ms: number) => ({ value: Temporal.Instant.fromEpochMilliseconds(ms) });
+  const ofTables = (own: object) =>
+    tables({ codec, commands: { put: (db: Db, ms: number) => void db.a.set('k', at(ms)) }, ...own });
+  const single = (own: object) =>
+    defineStateMachine({
+      ...ofState,
+      codec,
+      commands: { put: (state: Row, ms: number) => void Object.assign(state, at(ms)) },
+      ...own,
+    });
+
+  test.for([ofTables, single])('rejects a command whose rows are logged: %#', async (define) => {
+    const t = await startTickets(define({}), ['1']);
+    await t.propose('1', 'put', 1000);
+    await expect(t.propose('1', 'put', 1750)).rejects.toThrow('store only values that the codec preserves');
+  });
+
+  test.for([ofTables, single])('still works with logged commands and their snapshots: %#', async (define) => {
+    const t = await startTickets(define({ replicate: 'commands' }), ['1']);
+    await t.propose('1', 'put', 1750);
+    await t.run(t.node('1').snapshot());
+  });
+
+  test('still works in a migration', async () => {
+    const t = await startTickets(ofTables({}), ['1']);
+    await t.propose('1', 'put', 1000);
+    await t.deploy(ofTables({ version: 2, previous: ofTables({}), migrate: { a: () => at(1750) } }));
+    expect(String(await t.read('1', 'get'))).toBe('1970-01-01T00:00:02Z');
+  });
+
+  test('gives the hashes of earlier releases, which cannot see inside the values', async () => {
+    const hashesOf = async (own: object, ms: number) => {
+      const previous = single({ ...own, initial: at(ms) });
+      const { initial, versions } = traitsOf(single({ ...own, version: 1, previous, initial: at(0) })());
+      return [initial!.hashes[0], await versions!.digestMigration(1, () => false)];
+    };
+    expect(await hashesOf({}, 1000)).toEqual([-1891376430, { '0:427473942': 427473942 }]);
+    const [one, other] = [await hashesOf({ codec: undefined }, 1000), await hashesOf({ codec: undefined }, 2000)];
+    for (const index of [0, 1]) expect(one[index]).not.toEqual(other[index]);
+  });
 });
 
 describe('versions with different formats', () => {
@@ -229,8 +266,11 @@ describe('versions with different formats', () => {
   test('a migration can convert a Buffer for structuredCodec(), or create one', async () => {
     const t = await startTickets(tables(), ['1']);
     await t.propose('1', 'put', bytes);
-    await t.propose('1', 'index', {});
-    const migrate = { a: ({ value }: { value: Buffer }) => ({ value: new Uint8Array(value) }), b: () => ({ bytes }) };
+    await t.propose('1', 'index', { part: 1 });
+    const migrate = {
+      a: ({ value }: { value: Buffer }) => ({ value: new Uint8Array(value) }),
+      b: () => ({ part: 1, bytes }),
+    };
     await t.deploy(next({}, { ...structured, migrate }));
     expect([t.versions(), await t.read('1', 'get')]).toStrictEqual([[2], new Uint8Array(bytes)]);
   });
