@@ -1,14 +1,21 @@
 import { decodeText } from '../../serializer/json.js';
-import { STRUCTURED_BYTE, TYPED_BYTE } from '../../serializer/marks.js';
+import { STRUCTURED, STRUCTURED_BYTE, TYPED_BYTE } from '../../serializer/marks.js';
 import { hasTag } from '../../serializer/type-levels.js';
 import { attempt } from '../../util/thrown.js';
 import type { CallEncoders } from '../calls.js';
+import type { Format } from '../format.js';
 import type { Model } from '../model.js';
 import { versionOf } from './chain.js';
 import type { Chain } from './chain.js';
 import type { VersionedState } from './state.js';
 
+const BUFFER = /\["\\u0000Buffer",("[^"]*")\]/g;
+const HINTED_BYTES = '["\\u0000bytes",$1,"Buffer"]';
+const HAS_HINT = /\["\\u0000bytes","[^"]*","Buffer"\]/;
+
 interface MixedEncoders extends CallEncoders {
+  /** Decodes as the active version does. Until the first command, the cluster may still start at the latest version. */
+  readonly decode: Format['decode'];
   /** The version that the values in a command need, or 0. */
   readonly neededVersion: (command: unknown) => number;
 }
@@ -44,13 +51,19 @@ export function mixedEncoders(chain: Chain, state: VersionedState): MixedEncoder
     const bytes = encodeWithFirst(isUsed && isStructured(model) ? [model, ...models] : models, call, what);
     if (bytes[0] !== TYPED_BYTE || !models.some(isStructured)) return bytes;
     // A client does not know the active version. Every release reads the types of `structuredCodec()` under that codec's prefix.
+    // A `Buffer` becomes bytes with a hint, which only the default codec follows.
     const text = decodeText(bytes);
-    return hasTag(text, 'Temporal.') || hasTag(text, 'Buffer') ? bytes : bytes.with(0, STRUCTURED_BYTE);
+    if (hasTag(text, 'Temporal.')) return bytes;
+    return new TextEncoder().encode(STRUCTURED + text.slice(1).replaceAll(BUFFER, HINTED_BYTES));
+  }
+  function hasNewTypes(command: unknown): boolean {
+    const bytes = attempt(() => encodeCall(command, 'command'));
+    return bytes?.[0] === TYPED_BYTE || (bytes?.[0] === STRUCTURED_BYTE && HAS_HINT.test(decodeText(bytes)));
   }
   return {
     encodeCall,
+    decode: (bytes) => (state.isUsed ? state.model : latest).format.decode(bytes),
     encodeReply: (reply, what) => encodeWithFirst([state.model, ...chain.toReversed()], reply, what),
-    neededVersion: (command) =>
-      state.version < typedSince && attempt(() => encodeCall(command, 'command'))?.[0] === TYPED_BYTE ? typedSince : 0,
+    neededVersion: (command) => (state.version < typedSince && hasNewTypes(command) ? typedSince : 0),
   };
 }

@@ -311,6 +311,33 @@ describe('versions with different formats', () => {
     await expect(t.propose('1', 'fail', day)).rejects.toThrow('which structuredCodec cannot hold');
   });
 
+  test.for([structured, { ...structured, ...logged }])(
+    "the active version decides the type of a client's Buffer: %#",
+    async (before) => {
+      const client = next(before, {})() as FunctionsStateMachine<Row, Row>;
+      const [command, query] = [client.codec.encode(['put', bytes]), client.queryCodec!.encode(['get', bytes])];
+      // Earlier releases know only this prefix and this tag.
+      expect(String(Buffer.from(command))).toBe('\x01["put",["\\u0000bytes","aGk=","Buffer"]]');
+      const t = await startTickets(tables(before), ['1']);
+      await t.propose('1', 'put', 1);
+      const received = () => {
+        const { codec, queryCodec } = t.node('1').codecs;
+        return [codec!.decode(command), queryCodec!.decode(query)].map((call) => (call as unknown[])[1]);
+      };
+      const plain = new Uint8Array(bytes);
+      expect(received()).toStrictEqual([plain, plain]);
+      await t.deploy(next(before, { automatic: false }));
+      expect(received()).toStrictEqual([plain, plain]);
+      await t.deploy(next(before, {}));
+      expect(received()).toStrictEqual([bytes, bytes]);
+    },
+  );
+
+  test('a first command with a Buffer is not logged before the version that keeps one', async () => {
+    const t = await startTickets(next({ ...structured, ...logged }, { automatic: false }), ['1']);
+    await expect(t.propose('1', 'put', bytes)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+  });
+
   test('the new types stay out of the log until a version that logs rows is active', async () => {
     const t = await startTickets(tables(logged));
     await t.propose('1', 'put', 1);
