@@ -249,7 +249,7 @@ describe('versions with different formats', () => {
     [structured, {}],
   ])('a kept row need not satisfy the constraints of its table: %#', async ([before, own]) => {
     const validate = () => ({ issues: [{ message: 'required' }] });
-    const strict = { a: table({ '~standard': { version: 1, vendor: 'test', validate } }), b: table() };
+    const strict = { a: table({ '~standard': { version: 1, validate } }), b: table() };
     const t = await startTickets(tables(before), ['1']);
     await t.propose('1', 'put', 1);
     await t.deploy(next(before, { ...own, tables: strict }));
@@ -294,6 +294,53 @@ describe('versions with different formats', () => {
     await t.propose('1', 'put', 5n);
   });
 
+  const toDate = () => ({ value: date });
+  const creating = {
+    rows: next({}, { migrate: { a: toDate } }),
+    index: next({}, { tables: { a: table().index('by', () => [true]), b: table() } }),
+    objects: defineObjects({ ...ofState, version: 1, previous: defineObjects(ofState), migrate: toDate }),
+    state: defineStateMachine({ ...ofState, version: 1, previous: defineStateMachine(ofState), migrate: toDate }),
+  };
+
+  test.for<[() => object, () => object, string[]]>([
+    [tables(), creating.rows, []],
+    [tables(), creating.index, []],
+    [tables(), tables({ version: 3, automatic: false, previous: creating.rows }), []],
+    [defineObjects(ofState), creating.objects, ['k']],
+    [defineStateMachine(ofState), creating.state, []],
+  ])('a migration that creates a type is its first use: %#', async ([before, after, key]) => {
+    const t = await startTickets(before, ['1']);
+    await t.propose('1', 'put', ...key, 1);
+    await t.deploy(after);
+    // This replays the switch.
+    await t.restart('1', after);
+    await addAbsentLearner(t);
+    await t.propose('1', 'echo', ...key, 5n);
+    await expect(t.propose('1', 'echo', ...key, day)).rejects.toMatchObject(waits('9'));
+  });
+
+  test('a migration that keeps to JSON is not a use', async () => {
+    const t = await startTickets(tables(), ['1']);
+    await t.propose('1', 'put', 1);
+    await t.deploy(next({}, { migrate: { a: () => ({ value: '\0Date' }) } }));
+    await addAbsentLearner(t);
+    await expect(t.propose('1', 'put', date)).rejects.toMatchObject(waits('9'));
+  });
+
+  test('a member that lacks a type holds back the migration that creates it', async () => {
+    const t = await startTickets(tables());
+    await t.propose('1', 'put', 1);
+    // Without Temporal, `day` cannot be stored, so the first rehearsal of that member needs another result.
+    let value: unknown = 1;
+    const release = next({}, { migrate: { a: () => ({ value }) } });
+    await withoutTemporal(() => t.deploy(release, ['3']));
+    value = day;
+    await t.propose('1', 'put', 2);
+    await t.deploy(release, ['1', '2']);
+    await t.clock.advance(10_000);
+    expect(t.versions()).toEqual([1, 1, 1]);
+  });
+
   test('calls and results have the encoding of the active version', async () => {
     const t = await startTickets(tables(structured), ['1']);
     await t.propose('1', 'put', 1);
@@ -335,7 +382,8 @@ describe('versions with different formats', () => {
 
   test('a first command with a Buffer is not logged before the version that keeps one', async () => {
     const t = await startTickets(next({ ...structured, ...logged }, { automatic: false }), ['1']);
-    await expect(t.propose('1', 'put', bytes)).rejects.toMatchObject({ code: 'RAFT_COMMAND_VERSION' });
+    await t.propose('1', 'put', bytes);
+    expect([t.versions(), await t.read('1', 'get')]).toStrictEqual([[2], bytes]);
   });
 
   test('the new types stay out of the log until a version that logs rows is active', async () => {

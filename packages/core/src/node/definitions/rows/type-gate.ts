@@ -2,6 +2,7 @@ import { membersOf } from '../../../consensus/configuration.js';
 import type { Raft } from '../../../consensus/raft.js';
 import { CommandVersionError } from '../../../errors.js';
 import { TypeLevel } from '../../../serializer/type-levels.js';
+import type { NodeId } from '../../../types.js';
 import { decodeTypeLevel } from '../../commands/command-names.js';
 import type { RunContext } from '../../machine/row-log.js';
 import type { ResolvedOptions } from '../../options/resolve-options.js';
@@ -24,12 +25,20 @@ export function typeGate(host: { readonly options: ResolvedOptions; readonly raf
     const [key, now] = [`${raft.term} ${others.join()}`, options.clock.now()];
     if (wait.key !== key) wait = { key, until: now + MAX_REPORT_WAIT_MS };
     if (now < wait.until) return new Promise((resolve) => void options.clock.setTimer(now + RETRY_MS, resolve));
-    const [value, needed] =
-      level === TypeLevel.temporal
-        ? ['a Temporal value', 'this release of the library and with Temporal']
-        : ['a value such as a Date or a bigint, or a boolean in an index', 'this release of the library'];
-    throw new CommandVersionError(
-      `cannot log the command ${command}: it has ${value}, which is not known to be supported on node ${lacking}; try again when every member has started with ${needed}, or remove members that are gone`,
-    );
+    throw new CommandVersionError(`cannot log the command ${command}: it has ${describeLack(level, lacking)}`);
   };
+}
+
+/** Returns why the member holds back a switch that is the first use of `level`. */
+export function findTypeConflict(raft: Raft, level: number | undefined, id: NodeId): string | undefined {
+  if (level === undefined || decodeTypeLevel(raft.commandNamesOf(id)) >= level) return undefined;
+  return `the migrated state has ${describeLack(level, id)}`;
+}
+
+function describeLack(level: number, nodes: string): string {
+  const [value, needed] =
+    level === TypeLevel.temporal
+      ? ['a Temporal value', 'this release of the library and with Temporal']
+      : ['a value such as a Date or a bigint, or a boolean in an index', 'this release of the library'];
+  return `${value}, which is not known to be supported on node ${nodes}; try again when every member has started with ${needed}, or remove members that are gone`;
 }
