@@ -131,7 +131,7 @@ test('first uses of different types share one wait', async () => {
   const calls = [date, day, date, day, 'plain'].map((value) => t.node('1').propose(['echo', value]));
   const outcomes = Promise.allSettled(calls);
   await t.clock.advance(1500);
-  expect(await Promise.race([calls.at(-1), 'waiting'])).toBe('plain');
+  expect(await Promise.race([calls.at(-1)!, Promise.resolve('waiting')])).toBe('plain');
   expect((await outcomes).filter(({ status }) => status === 'rejected')).toHaveLength(4);
 });
 
@@ -327,18 +327,21 @@ describe('versions with different formats', () => {
     await expect(t.propose('1', 'put', date)).rejects.toMatchObject(waits('9'));
   });
 
-  test('a member that lacks a type holds back the migration that creates it', async () => {
+  test('a switch that records a type waits for a member that lacks it, even if its own rehearsal passes', async () => {
     const t = await startTickets(tables());
-    await t.propose('1', 'put', 1);
-    // Without Temporal, `day` cannot be stored, so the first rehearsal of that member needs another result.
-    let value: unknown = 1;
-    const release = next({}, { migrate: { a: () => ({ value }) } });
-    await withoutTemporal(() => t.deploy(release, ['3']));
-    value = day;
-    await t.propose('1', 'put', 2);
+    await t.propose('1', 'put', 'day');
+    await withoutTemporal(() => t.deploy(tables(), ['3']));
+    const release = next({}, { migrate: { a: (row: Row) => (row.value === 'day' ? { value: day } : row) } });
     await t.deploy(release, ['1', '2']);
+    await t.propose('1', 'put', 'plain');
+    await t.clock.advance(1000);
+    await withoutTemporal(() => t.restart('3', release));
     await t.clock.advance(10_000);
     expect(t.versions()).toEqual([1, 1, 1]);
+    expect(t.node(t.leader()).status().stateMachineVersion?.error).toContain('supported on node 3;');
+    await t.deploy(release, ['3']);
+    await t.clock.advance(30_000);
+    expect(t.versions()).toEqual([2, 2, 2]);
   });
 
   test('calls and results have the encoding of the active version', async () => {
