@@ -4,7 +4,6 @@ import { drawRetriesProfile } from './retries/draw.js';
 import type { RetriesProfile } from './retries/draw.js';
 import { simulateRetries } from './retries/simulation.js';
 
-const MIN_RUNS = 2;
 const MAX_RUNS = 10;
 
 /** `fault` is the only kind of fault to inject, because a restart would end the calls that a bug leaves pending. */
@@ -21,10 +20,12 @@ test.each<Case>([
   ['under overload', 'refusedForOverload', (one) => one.node.maxUncommittedBytes === 200 && one.network.lossRate > 0],
   ['through version switches', 'switchesUnderLoad', (one) => one.versions.length > 1],
   ['in a snapshot', 'hiddenInEndedSession', (one) => one.node.snapshotThresholdEntries === 10, 'endSessionUnseen'],
-  ['in a burst', 'splitByEndedSession', (one) => one.hasBurst && one.node.sessionTimeoutMs === 100],
+  ['in a burst', 'bursts', (one) => one.hasBurst && one.node.sessionTimeoutMs === 100],
 ])('propose applies each command once %s', async (...[, situation, suits, fault]) => {
+  // Runs with one kind of fault are cheap, and each has fewer chances to hit a bug.
+  const minRuns = fault === undefined ? 2 : 4;
   let [runs, count] = [0, 0];
-  for (let seed = 1; runs < MIN_RUNS || (count === 0 && runs < MAX_RUNS); seed++) {
+  for (let seed = 1; runs < minRuns || (count === 0 && runs < MAX_RUNS); seed++) {
     const profile = drawRetriesProfile(new Rng(seed), 3);
     const numbers = profile.faults.flatMap(({ name }, number) => (name === (fault ?? name) ? number : []));
     if (!suits(profile) || numbers.length < 3) continue;
