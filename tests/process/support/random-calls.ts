@@ -127,12 +127,6 @@ export function runOnTables(db: Db, operation: Operation, last: { next?: string 
   }
 }
 
-/** Whether a list has a bound that is ignored while no row has its type. */
-export const hasOpenBound = (operation: Operation): boolean =>
-  operation.kind === 'list' &&
-  operation.index !== undefined &&
-  (operation.from === '' || valueOf(operation.before!) === Infinity);
-
 function listPages(rows: Db['a'], operation: ValueOf<typeof list>, last: { next?: string | undefined }): unknown {
   const { index, match, from, before, reverse, limit } = operation;
   // Without an index, only string bounds are valid.

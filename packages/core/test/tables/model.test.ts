@@ -41,13 +41,10 @@ function modelOf(rows: Map<string, Row>, committed: Map<string, Row> | undefined
     set: (key: string, row: Row) => rows.set(key, structuredClone(row)).get(key),
     delete: (key: string) => rows.delete(key),
     list(options: ListOptions) {
-      const { index, match = [], before, after, reverse, limit } = options;
+      const { index, match = [], from, before, after, reverse, limit } = options;
       const types = typesIn(rows, options);
-      const known = new Set([...types, ...typesIn(committed ?? rows, options)]);
-      const isOpen = index !== undefined && options.from === '' && !known.has('string');
-      const from = isOpen ? -Infinity : options.from;
-      for (const bound of isOpen ? [before] : [from, before])
-        if (bound !== undefined && committed && types.length > 0 && !known.has(typeof bound))
+      for (const bound of [from, before].filter((each) => each !== undefined))
+        if (committed && types.length > 0 && ![...types, ...typesIn(committed, options)].includes(typeof bound))
           throw new Error(WRONG_BOUND);
       const sign = reverse ? -1 : 1;
       const found = [...rows].flatMap(([key, row]) => {

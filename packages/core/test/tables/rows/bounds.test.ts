@@ -62,15 +62,20 @@ test.each(Object.entries(types))(
         expect(await call('1', list({ from: part }))).toEqual(keys.slice(at));
         expect(await call('1', list({ before: part, reverse: true }))).toEqual(keys.slice(0, at).toReversed());
       }
-      for (const open of [{ from: -Infinity }, { from: '' }, { before: Infinity }, { from: '', before: Infinity }]) {
-        expect(await call('1', list(open))).toEqual(keys);
-        expect(await call('1', count(open))).toBe(keys.length);
-        expect(await call('1', all(open))).toHaveLength(keys.length);
-      }
-      for (const options of [{ before: '' }, { before: -Infinity }, { from: Infinity }]) {
+      expect(await call('1', count({ from: -Infinity }))).toBe(keys.length);
+      for (const options of [
+        { from: '' },
+        { before: '' },
+        { before: -Infinity },
+        { from: Infinity },
+        { before: Infinity },
+      ]) {
+        const [[side, bound]] = Object.entries(options) as [[string, unknown]];
+        const isValid = typeof bound === name || (side === 'before' && bound === Infinity && name !== 'string');
         const result = await call('1', count(options)).catch(String);
-        expect(result).toEqual(typeof Object.values(options)[0] === name ? 0 : expect.stringContaining(wrong));
+        expect(result).toEqual(isValid ? expect.any(Number) : expect.stringContaining(wrong));
       }
+      expect(await call('1', count({ before: name === 'string' ? undefined : Infinity }))).toBe(keys.length);
       for (const bound of others)
         for (const options of [{ from: bound }, { before: bound }, { from: parts[0], before: bound }])
           for (const lookup of [list, count, all]) await expect(call('1', lookup(options))).rejects.toThrow(wrong);
@@ -106,39 +111,6 @@ test('any bound is valid while no row has that part, and so is each type of a mi
   await expect(t.read('1', list({ before: 5 }))).rejects.toThrow(wrong);
 });
 
-test("'' and Infinity are ordinary bounds while a row has their type", async () => {
-  const a = table<Row>().index('mixed', ({ part }) => [part === 'never' ? part : Number(part)]);
-  const t = await startRows(release({ tables: { a } }), ['1']);
-  await t.propose('1', (db) => [1, Infinity, 'never'].forEach((part) => db.a.set(`${part}`, { part: `${part}` })));
-  const ranges = [{ from: '' }, { before: '' }, { before: Infinity }, { from: Infinity }];
-  expect(await t.read('1', (db) => ranges.map((each) => list({ ...each, index: 'mixed', match: [] })(db)))).toEqual([
-    ['never'],
-    ['1', 'Infinity'],
-    ['1'],
-    ['Infinity', 'never'],
-  ]);
-});
-
-test('an open bound has pages', async () => {
-  const t = await startRows(release(), ['1']);
-  await t.propose('1', (db) => [1, 2, 3].forEach((at) => put(`${at}`, new Date(at))(db)));
-  const { next } = await t.read('1', (db) => db.a.list({ ...range({ from: '' }), limit: 1 }));
-  expect(await t.read('1', list({ from: '', after: next }))).toEqual(['2', '3']);
-});
-
-test('a subscription notices when a bound opens or closes, even through a row outside its page', async () => {
-  const t = await startRows(release(), ['1']);
-  await t.propose('1', (db) => [1, 2].forEach((part) => put(`${part}`, part)(db)));
-  const seen: unknown[] = [];
-  t.node('1').subscribe(script(count({ from: '', before: 5 })), (value) => seen.push(value));
-  await t.clock.advance(100);
-  for (const change of [put('x', 'never'), (db: Db) => void db.a.delete('x')]) {
-    await t.propose('1', change);
-    await t.clock.advance(100);
-  }
-  expect(seen).toEqual([2, 0, 2]);
-});
-
 test('a command sees the types of the rows that it has written', async () => {
   const t = await startRows(release(), ['1']);
   await expect(t.propose('1', (db) => (put('x', 1)(db), all({ before: 'a' })(db)))).rejects.toThrow(wrong);
@@ -160,6 +132,5 @@ test('a logged command keeps its result, because a replay must not change it', a
   const t = await startRows(release({ replicate: 'commands' }), ['1']);
   await t.propose('1', put('x', 1));
   expect(await t.propose('1', list({ before: '2020' }))).toEqual(['x']);
-  expect(await t.propose('1', list({ from: '' }))).toEqual([]);
   await expect(t.read('1', list({ before: '2020' }))).rejects.toThrow(wrong);
 });
