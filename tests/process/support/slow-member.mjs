@@ -43,7 +43,7 @@ const node = await startNode({
 
 const patient = { timeoutMs: 600_000 };
 serve({
-  propose: (command) => node.propose(command, patient),
+  propose: (command) => node.propose(command, { ...patient, retry: false }),
   lead: async () => void (node.status().role === 'leader' || (await node.transferLeadership(id, patient))),
   status: () => node.status(),
   warnings: () => warnings,

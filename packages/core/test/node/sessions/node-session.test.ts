@@ -162,12 +162,12 @@ describe('proposeMany', () => {
     await start({ maxMessageBytes: 100 }, '3');
     let messages = 0;
     const unblock = cluster.network.block((each) => hasEntries(each) || (each.type === 'propose' && ++messages > 2));
-    const calls = [watch(node('3').proposeMany(named(50))), watch(node('3').propose('last'))];
+    const [many, last] = [watch(node('3').proposeMany(named(50))), watch(node('3').propose('last'))];
     await cluster.clock.advance(20);
     cluster.network.isolate('1');
     unblock();
-    await ended(calls[1]!);
-    expect([calls[0]!.end, texts('3')]).toEqual(['done', ['open', ...named(50), 'last']]);
+    await ended(last);
+    expect([many.end, texts('3')]).toEqual(['done', ['open', ...named(50), 'last']]);
   });
 
   test('reports the outcome of each command after a failover', async () => {
