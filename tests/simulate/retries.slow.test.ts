@@ -12,6 +12,9 @@ type Case = [title: string, situation: string, suits: (profile: RetriesProfile) 
 const isBusyWithoutSnapshots = ({ node, versions, gapMs }: RetriesProfile): boolean =>
   node.snapshotThresholdEntries === 0 && versions.length <= 1 && gapMs < 200;
 
+const isBusyWithSnapshots = ({ node, gapMs }: RetriesProfile): boolean =>
+  node.snapshotThresholdEntries === 10 && node.retainedEntries! < 20 && node.maxPending > 10 && gapMs < 200;
+
 // Any change to the node changes what a seed does, but not its profile. Each case therefore takes the seeds whose profiles suit it,
 // until its situation has occurred. Together, they detect the bugs in tests/mutants/retries-simulation.json.
 test.each<Case>([
@@ -19,7 +22,7 @@ test.each<Case>([
   ['beside jobs', 'inJobFailed', (one) => isBusyWithoutSnapshots(one) && one.hasJobs, 'isolateLeader'],
   ['under overload', 'refusedForOverload', (one) => one.node.maxUncommittedBytes === 200 && one.network.lossRate > 0],
   ['through version switches', 'switchesUnderLoad', (one) => one.versions.length > 1],
-  ['in a snapshot', 'hiddenInEndedSession', (one) => one.node.snapshotThresholdEntries === 10, 'endSessionUnseen'],
+  ['in a snapshot', 'hiddenInEndedSession', isBusyWithSnapshots, 'endSessionUnseen'],
   ['in a burst', 'bursts', (one) => one.hasBurst && one.node.sessionTimeoutMs === 100],
 ])('propose applies each command once %s', async (...[, situation, suits, fault]) => {
   // Runs with one kind of fault are cheap, and each has fewer chances to hit a bug.
