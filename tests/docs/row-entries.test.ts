@@ -34,7 +34,7 @@ it("the tutorial's bank logs the row entries that the reference shows", async ()
   const { firstIndex, lastIndex } = node.status();
   const entries = await storage.entries(firstIndex, lastIndex, Number.POSITIVE_INFINITY);
   const logged = entries
-    .map(({ data }) => new TextDecoder().decode(data))
-    .filter((text) => text.startsWith('["$rows",'));
+    // The header of the node's session precedes the row entry.
+    .flatMap(({ data }) => /\["\$rows",.*/s.exec(new TextDecoder().decode(data))?.[0] ?? []);
   expect(logged.map(withoutDistance)).toEqual(documented.map(withoutDistance));
 });

@@ -108,7 +108,7 @@ it('passes each argument as typed, or rejects it', async () => {
   const literals = [`'[x]done'`, `'1.2.3'`, `'10.0.0.1'`, `'007'`, `'1.'`, `'...'`];
   expect(await echo(literals.join(' '))).toEqual(printed(JSON.stringify({ result: literals })));
   expect(await echo('ada --types json')).toEqual(failed(2, 'is not valid JSON'));
-  expect(await echo('1 --types text')).toEqual(failed(2, 'must be string or json'));
+  expect(await echo('1 --types text')).toEqual(failed(2, 'each type must be one of string, json, bigint'));
   expect(await echo('1 --types string,string')).toEqual(failed(2, 'more types than'));
 });
 

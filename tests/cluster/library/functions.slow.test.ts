@@ -181,7 +181,7 @@ test('a state that cannot be serialized fails the snapshot, and the node reports
   });
   const failures: unknown[] = [];
   node.on('snapshotFailed', ({ error }) => void failures.push(error));
-  await node.propose(['setDate', 0]);
+  await node.propose(['setDate', 0], { retry: false });
   const reason = expect.stringMatching(/^state\.since is a Date, which JSON cannot hold/);
   await vi.waitFor(() => expect(node.status().snapshotError).toEqual(reason));
   expect(failures).toEqual([expect.objectContaining({ message: reason })]);

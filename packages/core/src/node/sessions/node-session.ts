@@ -54,17 +54,21 @@ export class NodeSession {
   /** A command acknowledges the earlier results of its session. The last ones need an entry, or they would stay in every snapshot. */
   #acknowledgeIdle(): void {
     this.#timer = undefined;
-    for (const window of this.pool.windows) {
+    for (const [position, window] of [...this.pool.windows.entries()]) {
       const { id, next } = window;
       const marks = this.#marks.getOrInsert(window, { checked: 1, acknowledged: 1 });
-      if (marks.acknowledged === next) continue;
+      if (marks.acknowledged === next && position === 0) continue;
       if (marks.checked < next || !window.isIdle) {
         marks.checked = next;
         this.#used();
         continue;
       }
       marks.acknowledged = next;
-      this.#host.propose({ kind: 'keepAlive', id, firstUnacknowledged: next }).catch((error: unknown) => {
+      // The sessions of a burst are closed, because they count toward `maxSessions`.
+      if (position > 0) this.pool.remove(window);
+      const entry: SessionEntry =
+        position > 0 ? { kind: 'close', id } : { kind: 'keepAlive', id, firstUnacknowledged: next };
+      this.#host.propose(entry).catch((error: unknown) => {
         if (error instanceof SessionExpiredError || this.pool.isClosed) return;
         this.#host.logger('debug', "cannot acknowledge the results of this node's calls; will retry", { error });
         marks.acknowledged = 1;

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CommandRejectedError, EntryType, PartialFailureError, StorageError } from '../../../src/index.js';
 import type { Message } from '../../../src/index.js';
 import { decodeSessionEntry } from '../../../src/node/sessions/entries.js';
@@ -181,7 +181,7 @@ describe('proposeMany', () => {
     expect(texts('3')).toEqual(['open', 'a', 'b']);
   });
 
-  test('sends a burst in a few round trips, and acknowledges each of its sessions afterward', async () => {
+  test('sends a burst in a few round trips, and closes the extra sessions afterward', async () => {
     await start({}, '3');
     cluster.network.setFaults({ delayMs: { min: 25, max: 25 } });
     const commands = named(20 * MAX_UNACKNOWLEDGED);
@@ -192,7 +192,7 @@ describe('proposeMany', () => {
     cluster.network.setFaults({});
     await cluster.clock.advance(2000);
     const count = (kind: string): number => kinds().filter((each) => each === kind).length;
-    expect([count('register'), count('keepAlive')]).toEqual([20, 20]);
+    expect(['register', 'close', 'keepAlive'].map(count)).toEqual([20, 19, 1]);
   });
 
   test.each(['1', '3'])('is not overtaken by later calls on node %s while it waits for sessions', async (id) => {
@@ -305,6 +305,23 @@ describe("the node's session", () => {
     const session = (await ended(node('1').openSession())).value!;
     for (const id of ['1', '2', '3']) expect((await ended(node(id).propose('a'))).end).toBe('done');
     expect((await ended(session.propose('b'))).end).toBe('done');
+  });
+
+  test('opens without a busy loop on a leader whose commands were refused as a follower', async () => {
+    await start({ maxUncommittedBytes: 100 });
+    const commit = cluster.network.block(hasEntries);
+    watch(node('1').propose('x'.repeat(90), { retry: false }));
+    expect((await ended(node('2').propose('y'.repeat(90), { retry: false }))).end).toBe('RAFT_OVERLOADED');
+    commit();
+    await ended(node('1').transferLeadership('2'));
+    await cluster.clock.advance(200);
+    const unblock = cluster.network.block(hasEntries);
+    const call = watch(node('2').propose('a'));
+    const setTimer = vi.spyOn(cluster.clock, 'setTimer');
+    await cluster.clock.advance(100);
+    expect(setTimer.mock.calls.length).toBeLessThan(50);
+    unblock();
+    expect((await ended(call)).end).toBe('done');
   });
 
   test('reruns no subscription', async () => {

@@ -111,6 +111,22 @@ test('any bound is valid while no row has that part, and so is each type of a mi
   await expect(t.read('1', list({ before: 5 }))).rejects.toThrow(wrong);
 });
 
+test('an infinity in a row has no type', async () => {
+  const a = table<Row>()
+    .index('due', ({ due }) => [due ?? Infinity])
+    .index('low', ({ n }) => [n ?? -Infinity]);
+  const t = await startRows(release({ tables: { a } }), ['1']);
+  const due = (options: object) => t.read('1', (db) => db.a.count({ index: 'due', ...options }));
+  const low = (options: object) => t.read('1', (db) => db.a.count({ index: 'low', ...options }));
+  await t.propose('1', (db) => void db.a.set('never', {}));
+  expect([await due({ before: new Date(9) }), await due({ before: 9 }), await low({ from: 9n })]).toEqual([0, 0, 1]);
+  await t.propose('1', (db) => void db.a.set('later', { due: new Date(10), n: -Number.MAX_VALUE }));
+  await expect(due({ before: 9 })).rejects.toThrow('but the rows of');
+  await expect(t.read('1', (db) => db.a.list({ index: 'due', from: 9, limit: 9 }))).rejects.toThrow('but the rows of');
+  await expect(low({ from: 9n })).rejects.toThrow('but the rows of');
+  expect([await due({ from: Infinity }), await due({ before: Infinity }), await low({ before: 0 })]).toEqual([1, 1, 2]);
+});
+
 test('a command sees the types of the rows that it has written', async () => {
   const t = await startRows(release(), ['1']);
   await expect(t.propose('1', (db) => (put('x', 1)(db), all({ before: 'a' })(db)))).rejects.toThrow(wrong);
