@@ -3,7 +3,8 @@ import { testCluster } from '../support/cluster.js';
 import type { Member, Options, TestCluster } from '../support/cluster.js';
 import { durableRecorder, recorderDisk } from '../support/durable-recorder.js';
 import { watch } from '../support/outcome.js';
-import { recorder } from '../support/recorder.js';
+import type { RecorderDisk } from '../support/durable-recorder.js';
+import { recorder, textCodec } from '../support/recorder.js';
 
 let cluster: TestCluster;
 afterEach(() => cluster.end());
@@ -63,14 +64,15 @@ function holdSync(id: string): () => void {
 }
 
 test('compacts without copying the state, and keeps the sessions', async () => {
-  const { node } = await start(['1'], { snapshotThresholdEntries: 3 });
+  const withResults = (disk?: RecorderDisk) => Object.assign(syncing(disk), { resultCodec: textCodec });
+  const { node } = await start(['1'], { snapshotThresholdEntries: 3, stateMachine: withResults() });
   const session = { id: await done(node.registerSession()), sequence: 1 };
   const result = await done(node.propose('once', { session }));
   machineOf('1').snapshot.mockClear();
   await propose('a', 'b', 'c', 'd');
   expect(node.status().firstIndex).toBeGreaterThan(session.id + 2);
   expect(machineOf('1').snapshot).not.toHaveBeenCalled();
-  const again = await restart('1');
+  const again = await restart('1', withResults(machineOf('1').disk));
   expect(await done(again.node.propose('once', { session }))).toBe(result);
   expect(commandsOf('1')).toEqual(['once', 'a', 'b', 'c', 'd']);
   expect(machineOf('1').disk.restored).toEqual([]);
