@@ -33,10 +33,12 @@ test.each<Case>([
     const numbers = profile.faults.flatMap(({ name }, number) => (name === (fault ?? name) ? number : []));
     if (!suits(profile) || numbers.length < 3) continue;
     const { failure, counts } = await simulateRetries({ seed, nodes: 3, onlyFaults: numbers });
-    const command = `pnpm simulate --level retries --nodes 3 --from ${seed} --seeds 1 --faults ${numbers.join()}`;
-    expect(failure, command).toBeUndefined();
+    expect(
+      failure,
+      `pnpm simulate --level retries --nodes 3 --from ${seed} --seeds 1 --faults ${numbers.join()}`,
+    ).toBeUndefined();
     count += counts[situation] ?? 0;
     runs++;
   }
-  expect(count, situation).toBeGreaterThan(0);
+  expect(count, `the runs with ${situation}`).toBeGreaterThan(0);
 });

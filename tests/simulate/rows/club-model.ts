@@ -12,9 +12,11 @@ export class Violated extends Error {
   }
 }
 
+type Part = string | number;
+
 function compare(a: IndexValue, b: IndexValue): number {
   const at = a.findIndex((part, position) => part !== b[position]);
-  return at < 0 ? 0 : a[at]! < b[at]! ? -1 : 1;
+  return at < 0 ? 0 : (a[at] as Part) < (b[at] as Part) ? -1 : 1;
 }
 
 /** Has no indexes, and sorts all rows for each lookup. */
@@ -39,8 +41,9 @@ export class PlainMembers {
     const found = [...this.#rows].flatMap(([key, row]) => {
       const value = index === undefined ? [key] : clubIndexes[index](row);
       if (value === false || compare(match, value) !== 0) return [];
-      const part = value[match.length]!;
-      return (from && part < from) || (before && part >= before) ? [] : { key, row, parts: [...value, key] };
+      const part = value[match.length] as Part;
+      const [low, high] = [from, before] as (Part | undefined)[];
+      return (low && part < low) || (high && part >= high) ? [] : { key, row, parts: [...value, key] };
     });
     return found.toSorted((a, b) => compare(a.parts, b.parts)).map(({ key, row }) => ({ key, row }));
   };

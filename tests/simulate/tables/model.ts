@@ -41,7 +41,7 @@ export class PlainTable<Of extends Row> implements ShopTable<Of> {
       if (
         value !== false &&
         compare(match as Parts, value) === 0 &&
-        (from === undefined || from === null || value[match.length]! >= from)
+        (from === undefined || from === null || value[match.length]! >= (from as Parts[number]))
       )
         found.push({ key, row, parts: [...value, key] });
     }
