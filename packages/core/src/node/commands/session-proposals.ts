@@ -54,8 +54,8 @@ export class SessionProposals {
     let isBlocked = false;
     for (const proposal of queued) {
       const { pool } = proposal;
-      // The node's session must not change the order of calls. Only those with `shed: false` pass a call that waits for it.
-      const mustWait = isBlocked && proposal.mayBeShed;
+      // The node's session must not change the order of calls.
+      const mustWait = isBlocked && proposal.mayWait;
       if (pool !== undefined && waiting?.has(pool) !== true) this.#number(proposal, pool);
       const rest = proposal.data.length - proposal.numbered;
       if (pool !== undefined && rest > 0 && !this.#failIfHopeless(proposal, pool)) {

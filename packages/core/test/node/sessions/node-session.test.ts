@@ -253,6 +253,25 @@ describe('the node does not retry', () => {
     await ended(stop());
   });
 
+  test("a job's call, or hold it for the next leader while another call waits for the session", async () => {
+    await start();
+    const first = watch(node('1').propose('first', patient));
+    // The registration is lost, but the heartbeats that give the job its lease are not.
+    const unblock = cluster.network.block(hasEntries);
+    let stale: Outcome<string> | undefined;
+    const stop = node('1').whileLeader(() => void (stale ??= watch(node('1').propose('stale', patient))));
+    await cluster.clock.until(() => stale !== undefined, 'the job starts');
+    cluster.network.isolate('1');
+    unblock();
+    await cluster.clock.advance(2000);
+    await ended(node('2').propose('successor'));
+    cluster.network.heal();
+    await ended(first);
+    await cluster.clock.advance(500);
+    expect([stale?.end, texts('2')]).toEqual(['RAFT_UNKNOWN_OUTCOME', ['successor', 'first']]);
+    await ended(stop());
+  });
+
   test('and refuses a retry that is not a boolean', async () => {
     await start();
     expect((await ended(node('1').propose('a', { retry: 0 as never }))).end).toBe('RAFT_INVALID_ARGUMENT');
