@@ -80,6 +80,7 @@ export class SessionProposals {
       if (window.isIdle && !this.#host.hasSession(window.id)) pool.remove(window);
       else this.#numberIn(window, proposal, pool);
     }
+    if (pool.unfinished === proposal) pool.unfinished = undefined;
   }
 
   #numberIn(window: SessionWindow<Proposal>, proposal: Proposal, pool: SessionPool<Proposal>): void {
