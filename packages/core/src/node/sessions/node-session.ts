@@ -70,7 +70,7 @@ export class NodeSession {
         position > 0 ? { kind: 'close', id } : { kind: 'keepAlive', id, firstUnacknowledged: next };
       this.#host.propose(entry).catch((error: unknown) => {
         if (error instanceof SessionExpiredError || this.pool.isClosed) return;
-        this.#host.logger('debug', "cannot acknowledge the results of this node's calls; will retry", { error });
+        this.#host.logger('debug', "cannot acknowledge the results of this node's calls", { error });
         marks.acknowledged = 1;
         this.#used();
       });
