@@ -1,3 +1,4 @@
+import { CONTEXT } from './context.js';
 import type { TableSchema } from './schema.js';
 
 /** A proxy makes each use of `db` slower, which pays off only with more tables than this. */
@@ -7,8 +8,9 @@ type Tables = ReadonlyMap<string, TableSchema>;
 type Db = Record<string | symbol, object>;
 
 /** Returns the `db` of one call, which has the property `open(table)` for each table. */
-export function createDb(tables: Tables, open: (table: TableSchema) => object): object {
+export function createDb(tables: Tables, open: (table: TableSchema) => object, context?: object): object {
   const db: Db = {};
+  if (context !== undefined) db[CONTEXT] = context;
   if (tables.size > MAX_EAGER_TABLES) return new Proxy(db, new LazyTables(tables, open));
   for (const table of tables.values()) db[table.name] = open(table);
   return db;

@@ -3,10 +3,13 @@ import type { StandardSchema } from '../../standard-schema.js';
 import { checkType, wrongType } from '../../util/check-arguments.js';
 import { checkSync } from '../definition.js';
 import type { IndexSchema, RowFunction, TableSchema } from './schema.js';
-import type { Table } from './types.js';
+import type { EnclosingDefinition, Table } from './types.js';
+
+type Check = (definition: EnclosingDefinition, name: string) => void;
 
 interface Declaration extends Pick<TableSchema, 'validator'> {
   readonly indexes: readonly Omit<IndexSchema, 'path'>[];
+  readonly checks?: readonly Check[];
 }
 
 /**
@@ -78,7 +81,7 @@ export function table(...given: unknown[]): object {
 }
 
 function declare(declaration: Declaration): object {
-  const { indexes } = declaration;
+  const { checks = [], indexes } = declaration;
   const adder =
     (isUnique: boolean) =>
     (name: string, of: RowFunction, ...extra: unknown[]) => {
@@ -90,7 +93,12 @@ function declare(declaration: Declaration): object {
         throw new InvalidArgumentError(`the index ${name} is defined twice`);
       return declare({ ...declaration, indexes: [...indexes, { name, of, isUnique }] });
     };
-  return { [DECLARATION]: declaration, index: adder(false), unique: adder(true) };
+  const requires = (check: Check): object => {
+    checkType('argument of requires', check, 'function');
+    checkSync('the argument of ', { requires: check });
+    return declare({ ...declaration, checks: [...checks, check] });
+  };
+  return { [DECLARATION]: declaration, index: adder(false), unique: adder(true), requires };
 }
 
 /** Undefined unless `value` is a result of {@link table}. */
