@@ -22,6 +22,7 @@ const benchmarks = {
   values: 'CPU time of a command on one value, by its shape and size, compared with JSON.stringify',
   survey: 'CPU time of each feature through each interface, compared with a Map of JSON texts and SQLite',
   transfers: 'transactions on tables through connect(), compared with replicated PostgreSQL',
+  tasks: 'throughput, latency and drain rate of durable tasks, compared with graphile-worker and pg-boss',
   import: 'CPU time of raft-client call --lines for 100,000 and 1,000,000 rows with a unique index',
   viewers: 'writes per second, event-loop pauses and stale results under thousands of subscriptions',
   coordination: 'lock handoffs, compared with etcd and Redis',

@@ -25,6 +25,7 @@ for (const [what, use] of Object.entries({
   'A library with LevelDB and gRPC': ['@raft/core', '@raft/storage-level', '@raft/transport-grpc'],
   'A library in one process': ['@raft/core', '@raft/storage-memory', '@raft/transport-memory'],
   'Your state machine with storage, transports and tests': guide.map((name) => `@raft/${name}`),
+  'Durable tasks in one process': ['@raft/tasks', '@raft/storage-memory', '@raft/transport-memory'],
   'Locks and leader-only jobs inside your application': ['@raft/embedded'],
   'Sessions, rate limits and a cache for a web application': ['@raft/embedded', '@raft/adapters'],
   'Your state machine with a change feed and point-in-time restores': ['archive', 'storage-file', 'transport-tcp'].map(

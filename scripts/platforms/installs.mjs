@@ -50,6 +50,13 @@ export async function testInstalls(directory, env) {
     assert.equal(shell(cwd, `node archive.mjs ${await freeBasePort()}`), '100 1 100\n');
   };
 
+  /** @type {(cwd: string, scope: string) => void} */
+  const useTasks = (cwd, scope) => {
+    const program = readFileSync(join(root, 'tests/platforms/project/tasks.mjs'), 'utf8');
+    writeFileSync(join(cwd, 'tasks.mjs'), program.replaceAll('@raft', scope));
+    assert.equal(shell(cwd, 'node tasks.mjs'), 'receipt 5\n');
+  };
+
   /** @type {(cwd: string, bin?: string, start?: string) => Promise<void>} */
   const useCommands = async (
     cwd,
@@ -72,6 +79,7 @@ export async function testInstalls(directory, env) {
   const fromGit = install('from-git', gitInstall);
   await useLibrary(fromGit, 'raft-for-typescript');
   await useArchive(fromGit, 'raft-for-typescript');
+  useTasks(fromGit, 'raft-for-typescript');
   shell(fromGit, block(installing, 'npm ci'));
   await useCommands(fromGit);
 
@@ -94,6 +102,7 @@ export async function testInstalls(directory, env) {
     install(name, new RegExp(`^npm install .*/${name}-.*`, 'm').exec(printed)?.[0] ?? assert.fail(printed));
   await useLibrary(installTarball('raft-storage-level'), '@raft');
   await useArchive(installTarball('raft-archive'), '@raft');
+  useTasks(installTarball('raft-tasks'), '@raft');
   await useCommands(installTarball('raft-server'));
 }
 

@@ -12,7 +12,7 @@ const order = [
   /kv/,
   /embedded/,
   /storage-(?!common)|transport/,
-  /adapters|archive|etcd|monitor|testkit/,
+  /adapters|archive|etcd|monitor|tasks|testkit/,
   /net$/,
   /./,
 ];

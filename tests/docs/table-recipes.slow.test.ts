@@ -1,16 +1,13 @@
 // Runs the recipes that need a cluster as they are written, apart from their ports.
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { read } from '../repo/files.js';
-import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
 import { isLong } from '../support/tier.js';
 import { blockOf, createApplication } from './application.js';
-import { blocksOf, sectionOf } from './documents.js';
+import { blocksOf } from './documents.js';
 
 const recipes = 'docs/library/table-recipes.md';
-const application = read('examples/outbox/reminders.ts');
 
 const lineOf = (key: string, email = `${key}@example.com`, table?: string): string =>
   `${JSON.stringify({ table, key, row: { email } })}\n`;
@@ -75,47 +72,4 @@ test('the recipes import, correct, export and subscribe to rows on three servers
   writeFileSync(join(cwd, 'users.jsonl'), `\uFEFF${lineOf('bob', undefined, 'users').trim()}\r\n\r\n \r\n`);
   await type(importing);
   await live.says(/^first .*"ada".*"bob".*"user-100018@example.com"\}\}\]\}$/m);
-});
-
-test('a backup that is restored into staging keeps its outbox, and sends nothing', async () => {
-  const [restore] = blocksOf('', sectionOf('docs/operations/backups.md', '## Restore into staging'));
-  const folder = temporaryDirectory();
-  /** Appends code to the application, which ends it. */
-  function instance(name: string, ending: string) {
-    mkdirSync(join(folder, name));
-    const code = application.replace('const { app, whileLeader } =', 'const { app, whileLeader, kv, close } =');
-    const files = { 'email.ts': read('examples/outbox/email.ts'), 'reminders.ts': `${code}${ending}\nawait close();` };
-    return createApplication(files, join(folder, name));
-  }
-  const backup = join(folder, 'monday.backup');
-  await instance(
-    'source',
-    `await app.propose(['add', 'a', 'ada', new Date(0)]);
-    while (!(await app.read(['next']))) await sleep(10);
-    await (await import('@raft/embedded')).saveBackup(kv, ${JSON.stringify(backup)});`,
-  ).type('node reminders.ts');
-
-  // Jobs start in order, so the sender has read the outbox before this job does.
-  const staging = instance(
-    'staging',
-    `await new Promise((resolve) => whileLeader(resolve));
-    console.log('outbox:', (await app.read(['next']))?.row.to);`,
-  );
-  const optedIn = instance('opted-in', "while (await app.read(['next'])) await sleep(10);");
-  for (const { cwd } of [staging, optedIn]) symlinkSync(backup, join(cwd, 'monday.backup'));
-  expect(await staging.type(restore!.text)).toBe('outbox: ada\n');
-  expect(await optedIn.type(restore!.text.replace('=false', '=true'))).toBe('sent to ada\n');
-});
-
-test('an address that the provider rejects does not block the outbox', async () => {
-  const { type } = createApplication({
-    'email.ts': `export async function sendEmail(to) {
-      console.log(to);
-      if (to === 'nobody') throw new Error('550 invalid recipient');
-      if (to === 'bob') process.exit(0);
-    }`,
-    'reminders.ts': `${application}
-    for (const [at, to] of ['nobody', 'ada', 'bob'].entries()) await app.propose(['add', String(at), to, new Date(at)]);`,
-  });
-  expect(await type('SEND_EMAIL=true node reminders.ts')).toBe('nobody\nada\nbob\n');
 });

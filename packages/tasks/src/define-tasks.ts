@@ -68,11 +68,11 @@ export function defineTasks<Of extends Kinds>(kinds: Of): Tasks<Of> {
       if (!Object.hasOwn(kinds, name)) check(false, `unknown task kind ${name}: expected ${names.join(', ')}`);
       return enqueue(withTasks(db), name, payload, options, kinds[name]!.settings.maxTasks);
     },
-    cancel: (db, id) => cancel(withTasks(db), id as string),
+    cancel: (db, id) => cancel(withTasks(db), id),
     work(app, handlers, options = {}) {
       checkNames('the options of work', options, ['concurrency', 'leaseMs', 'onError', 'clock']);
       check(isFunction((app as App | undefined)?.subscribe), 'app must be a node, a client or cluster.app');
-      return work(app as App, kinds, checked(handlers), { ...options, onError: guarded(options.onError) });
+      return work(app as App, kinds, checked(handlers as object), { ...options, onError: guarded(options.onError) });
     },
     async runReady(app, handlers, options = {}) {
       checkNames('the options of runReady', options, ['onError']);

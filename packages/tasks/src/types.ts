@@ -13,7 +13,7 @@ type ResultOf<Of extends Kinds[string]> = NonNullable<Of['types']>['result'];
 type RowOf<Of extends Kinds> = { [Kind in keyof Of]: TaskRow<Kind, PayloadOf<Of[Kind]>> }[keyof Of];
 type HasTasks = { readonly tasks: object };
 /** Puts the compiler's error on a short argument, because the types of `db` and `app` fill a screen. */
-type Needs<Given, Wanted, Valid, Message> = [Given] extends [Wanted] ? Valid : { readonly mistake: Message };
+type Needs<Given, Wanted, Valid, Message> = [Given] extends [Wanted] ? Valid : Message;
 type InCommand<Db, Valid> = Needs<
   Db,
   { tasks: { insert: unknown } },
@@ -80,7 +80,7 @@ export interface Tasks<Of extends Kinds> {
   /** Starts a worker. `app` is a node, the result of `connect()`, or `cluster.app`. */
   work<Given>(
     app: Given,
-    handlers: Handlers<Of> & Needs<Given, App, unknown, 'app needs queue.commands and queue.queries'>,
+    handlers: Needs<Given, App, Handlers<Of>, 'app needs queue.commands and queue.queries'>,
     options?: WorkOptions,
   ): Worker;
   /** For `testStateMachine`: runs tasks one by one until none is ready, and returns the number of attempts. */
