@@ -6,7 +6,7 @@ import type { StateMachine } from '../../src/index.js';
 import { traitsOf } from '../../src/internal.js';
 import type { Row } from './support.js';
 
-/** Enough to split several buckets of a build, and many pages. */
+/** Enough to split many pages. */
 const ROWS = 12_000;
 const SIGNS = { up: 1, down: -1 };
 

@@ -1,9 +1,17 @@
 const MAX_PAGE_ITEMS = 256;
 
-/** A string is its own key. */
-type Keyed = string | { readonly key: string };
+/** A string is its own key. Only a subclass can tell the key of a number. */
+type Keyed = string | number | { readonly key: string };
 
-const keyOf = (item: Keyed): string => (typeof item === 'string' ? item : item.key);
+const keyOf = (item: Keyed): string => (typeof item === 'string' ? item : (item as { key: string }).key);
+
+/** The position that a key has, or would have. */
+export interface Place<Item> {
+  readonly page: number;
+  readonly items: readonly Item[];
+  readonly at: number;
+  readonly isFound: boolean;
+}
 
 /** A function stands for a page that is shared, and may still have to be converted. A write replaces it with a copy. */
 type Page<Item> = Item[] | (() => readonly Item[]);
@@ -30,7 +38,7 @@ export class SortedPages<Item extends Keyed> {
     const all = [...items.values()];
     for (let at = 0; at < all.length; at += MAX_PAGE_ITEMS) {
       this.#pages.push(all.slice(at, at + MAX_PAGE_ITEMS));
-      if (at > 0) this.#bounds.push(this.keyOf(all[at]!));
+      if (at > 0) this.#bounds.push(keyOf(all[at]!));
     }
   }
 
@@ -46,14 +54,18 @@ export class SortedPages<Item extends Keyed> {
     return this.#pages.length;
   }
 
-  // A subclass overrides these three if its items contain their keys in another form.
+  // A subclass overrides these four if its pages hold the keys in another form.
 
-  protected keyOf(item: Item): string {
-    return keyOf(item);
+  protected keyAt(items: readonly Item[], at: number): string {
+    return keyOf(items[at]!);
   }
 
-  protected isBelow(item: Item, key: string): boolean {
-    return keyOf(item) < key;
+  protected isBelow(items: readonly Item[], at: number, key: string): boolean {
+    return keyOf(items[at]!) < key;
+  }
+
+  protected slice(items: readonly Item[], from: number, to: number): Item[] {
+    return items.slice(from, to);
   }
 
   /**
@@ -79,14 +91,18 @@ export class SortedPages<Item extends Keyed> {
   }
 
   /** Replaces an item that has the same key. Returns true if there was none. */
-  add(item: Item, key: string = this.keyOf(item)): boolean {
-    const { page, at, isFound } = this.locate(key);
-    const grown = this.#writable(page);
+  add(item: Item): boolean {
+    return this.addAt(this.locate(keyOf(item)), item);
+  }
+
+  protected addAt({ page, at, isFound }: Place<Item>, item: Item): boolean {
+    const grown = this.writable(page);
     if (isFound || at === grown.length) grown[at] = item;
     else grown.splice(at, 0, item);
     if (grown.length <= MAX_PAGE_ITEMS) return !isFound;
-    this.#pages.splice(page, 1, grown.slice(0, MAX_PAGE_ITEMS / 2), grown.slice(MAX_PAGE_ITEMS / 2));
-    this.#bounds.splice(page, 0, this.keyOf(grown[MAX_PAGE_ITEMS / 2]!));
+    const middle = MAX_PAGE_ITEMS / 2;
+    this.#pages.splice(page, 1, this.slice(grown, 0, middle), this.slice(grown, middle, grown.length));
+    this.#bounds.splice(page, 0, this.keyAt(grown, middle));
     return true;
   }
 
@@ -96,28 +112,29 @@ export class SortedPages<Item extends Keyed> {
     if (items.length === 1) {
       this.#pages.splice(page, 1);
       this.#bounds.splice(Math.max(0, page - 1), 1);
-    } else this.#writable(page).splice(at, 1);
+    } else this.writable(page).splice(at, 1);
     return true;
   }
 
-  /**
-   * The items from `low` up to, but not including, `high`. They must not change meanwhile. `replace` can exchange each
-   * item for an equivalent one, which copies that share its page also get.
-   */
-  *range(
+  /** The items from `low` up to, but not including, `high`. They must not change meanwhile. */
+  range(low: string, high: string | undefined, reverse: boolean = false): Generator<Item> {
+    return this.walk(low, high, reverse, itemAt);
+  }
+
+  /** Like `range`, but yields the results of `read`. */
+  protected *walk<Result>(
     low: string,
     high: string | undefined,
-    reverse: boolean = false,
-    replace?: (item: Item) => Item,
-  ): Generator<Item> {
+    reverse: boolean,
+    read: (items: readonly Item[], at: number) => Result,
+  ): Generator<Result> {
     const step = reverse ? -1 : 1;
     let { page, items, at } = this.locate(reverse ? high! : low);
     if (reverse) at--;
     for (;;) {
       for (; at >= 0 && at < items.length; at += step) {
-        const item = items[at]!;
-        if (reverse ? this.isBelow(item, low) : high !== undefined && !this.isBelow(item, high)) return;
-        yield replace === undefined ? item : ((items as Item[])[at] = replace(item));
+        if (reverse ? this.isBelow(items, at, low) : high !== undefined && !this.isBelow(items, at, high)) return;
+        yield read(items, at);
       }
       // The pages of a dropped table convert to nothing, so only their bounds keep a range from walking through them all.
       const bound = this.#bounds[reverse ? page - 1 : page];
@@ -137,21 +154,21 @@ export class SortedPages<Item extends Keyed> {
     return consumed(new SortedPages(this).#pages);
   }
 
-  #writable(at: number): Item[] {
+  protected writable(at: number): Item[] {
     const page = this.#pages[at] ?? [];
-    return (this.#pages[at] = typeof page === 'function' ? page().slice() : page);
+    return (this.#pages[at] = typeof page === 'function' ? this.slice(page(), 0, page().length) : page);
   }
 
-  /** Finds the position that a key has, or would have. */
-  protected locate(key: string): { page: number; items: readonly Item[]; at: number; isFound: boolean } {
-    let page = countBelow(this.#bounds, key);
-    if (page < this.#bounds.length && this.#bounds[page] === key) page++;
+  protected locate(key: string): Place<Item> {
+    const page = pageOf(this.#bounds, key);
     const items = itemsOf(this.#pages[page] ?? []);
     const bounds = this.#bounds;
     const at = this.search(items, key, page > 0 ? bounds[page - 1]! : '', page < bounds.length ? bounds[page]! : '');
     return { page, items, at: at < 0 ? ~at : at, isFound: at >= 0 };
   }
 }
+
+const itemAt = <Item>(items: readonly Item[], at: number): Item => items[at]!;
 
 /** Frees each page after its use, because a converted page or the old version of a written one may have no other owner. */
 function* consumed<Item>(pages: Page<Item>[]): Generator<readonly Item[]> {
@@ -178,8 +195,18 @@ function lazily<Item, Other>(
   };
 }
 
-/** A binary search. It tries the end first, because a snapshot has its keys in order. */
-export function countBelow(items: readonly Keyed[], key: string): number {
+/** The number of the page for a key, given the lowest possible key of each page but the first. */
+export function pageOf(bounds: readonly string[], key: string): number {
+  let low = 0;
+  // This tries the end first, because a snapshot has its keys in order.
+  for (let high = bounds.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
+    if (bounds[middle]! <= key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function countBelow(items: readonly Keyed[], key: string): number {
   let low = 0;
   for (let high = items.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
     if (keyOf(items[middle]!) < key) low = middle + 1;

@@ -1,49 +1,80 @@
-import { countBelow, SortedPages } from '../keyed/sorted-pages.js';
+import { pageOf } from '../keyed/sorted-pages.js';
+import { PositionPage } from './position-page.js';
 
-/** Sorting this many positions takes a few milliseconds. */
-const MAX_BUCKET = 4096;
-const SPLIT_BUCKET = 256;
+/** A write moves half a page on average. Only a page with a few long positions is larger. */
+const MAX_PAGE_BYTES = 8192;
 
 /**
- * The positions of an index. Inserting a million of them in random order would miss the CPU's cache at most steps of
- * each search, so a build collects them in buckets, and inserts them in order.
- *
- * Writes continue meanwhile, and go straight to the pages. Suppose that the build has collected a row at position A, and a command
- * moves it to B. The pages do not have A yet, so deleting it there is not enough: `flush` must also leave it out. If a later
- * command moves the row back, that write adds A to the pages itself.
+ * The positions of an index, in sorted pages of bytes. As strings, a million of them would need twice the memory, and V8 lets its
+ * heap grow to several times its contents.
  */
-export class IndexEntries extends SortedPages<string> {
-  readonly #buckets: string[][] = [];
-  /** The lowest position of each bucket but the first. */
+export class IndexEntries {
+  readonly #pages = [new PositionPage()];
+  /** For each page but the first, a position that separates it from the previous one. */
   readonly #bounds: string[] = [];
-  /** The positions that writes have deleted during the build. */
-  readonly #deleted = new Set<string>();
+  /** The page of the last `add`. An import or a build often adds the next position there too. */
+  #recent = 0;
 
-  collect(position: string): void {
-    const at = countBelow(this.#bounds, position);
-    const bucket = (this.#buckets[at] ??= []);
-    if (bucket.push(position) < MAX_BUCKET) return;
-    const sorted = bucket.toSorted();
-    const parts: string[][] = [];
-    for (let start = 0; start < MAX_BUCKET; start += SPLIT_BUCKET)
-      parts.push(sorted.slice(start, start + SPLIT_BUCKET));
-    this.#buckets.splice(at, 1, ...parts);
-    this.#bounds.splice(at, 0, ...parts.slice(1).map((part) => part[0]!));
+  add(position: string): void {
+    const bounds = this.#bounds;
+    let number = this.#recent;
+    const isRecent =
+      number <= bounds.length &&
+      (number === 0 || bounds[number - 1]! <= position) &&
+      (number === bounds.length || position < bounds[number]!);
+    if (!isRecent) this.#recent = number = pageOf(bounds, position);
+    const page = this.#pages[number]!;
+    const at = page.add(position);
+    const { count, size } = page;
+    if (size <= MAX_PAGE_BYTES || count === 1) return;
+    // If positions arrive in order, the other half never grows again.
+    const middle = count >> 1;
+    const spare = 0.6 * MAX_PAGE_BYTES;
+    const halves = [page.slice(0, middle, at < middle ? spare : 0), page.slice(middle, count, at < middle ? 0 : spare)];
+    this.#pages.splice(number, 1, ...halves);
+    bounds.splice(number, 0, page.positionAt(middle));
   }
 
-  /** Inserts one bucket, after the last call of `collect`. Returns false if there was none left. */
-  flush(): boolean {
-    const bucket = this.#buckets.shift();
-    const deleted = this.#deleted;
-    for (const position of bucket?.toSorted() ?? [])
-      if (deleted.size === 0 || !deleted.has(position)) this.add(position);
-    this.#bounds.length = 0;
-    if (bucket === undefined) deleted.clear();
-    return bucket !== undefined;
+  delete(position: string): boolean {
+    const number = pageOf(this.#bounds, position);
+    const page = this.#pages[number]!;
+    if (!page.delete(position)) return false;
+    if (page.size > MAX_PAGE_BYTES / 4 || this.#bounds.length === 0) return true;
+    const first = Math.max(0, number - 1);
+    const [left, right] = [this.#pages[first]!, this.#pages[first + 1]!];
+    if (page.count === 0) this.#pages.splice(number, 1);
+    else if (left.size + right.size > MAX_PAGE_BYTES / 2) return true;
+    else this.#pages.splice(first, 2, left.slice(0, left.count, right.size).append(right));
+    this.#bounds.splice(first, 1);
+    return true;
   }
 
-  override delete(position: string): boolean {
-    if (this.#buckets.length > 0) this.#deleted.add(position);
-    return super.delete(position);
+  /** Counts the positions of a range by adding up its pages. */
+  count(low: string, high: string): number {
+    const [first, last] = [this.#locate(low), this.#locate(high)];
+    return this.#pages.slice(first.number, last.number).reduce((sum, page) => sum + page.count, last.at - first.at);
+  }
+
+  /** The positions from `low` up to, but not including, `high`. They must not change meanwhile. */
+  *range(low: string, high: string, reverse: boolean = false): Generator<string> {
+    const step = reverse ? -1 : 1;
+    let { number, at } = this.#locate(reverse ? high : low);
+    if (reverse) at--;
+    for (let page = this.#pages[number]; page !== undefined;) {
+      for (; at >= 0 && at < page.count; at += step) {
+        const position = page.positionAt(at);
+        if (reverse ? position < low : position >= high) return;
+        yield position;
+      }
+      page = this.#pages[(number += step)];
+      at = reverse ? (page?.count ?? 0) - 1 : 0;
+    }
+  }
+
+  /** Finds the page and the index that a position has, or would have. */
+  #locate(position: string): { number: number; at: number } {
+    const number = pageOf(this.#bounds, position);
+    const at = this.#pages[number]!.search(position);
+    return { number, at: at < 0 ? ~at : at };
   }
 }

@@ -1,6 +1,6 @@
 import { pacer } from '../../../util/pacer.js';
 import type { MachineHost } from '../../../node/machine/hosts.js';
-import type { SortedPages } from '../../keyed/sorted-pages.js';
+import type { IndexEntries } from '../index-entries.js';
 import { justAfter, keyIn, LAST, valueIn } from '../positions.js';
 import { rangeOfValue } from '../range.js';
 import type { IndexSchema } from '../schema.js';
@@ -9,12 +9,7 @@ import type { IndexSchema } from '../schema.js';
 // reject those, so it reports the first pair.
 
 /** Reports a duplicate of this position's value. */
-export function checkArrival(
-  host: MachineHost,
-  index: IndexSchema,
-  entries: SortedPages<string>,
-  position: string,
-): void {
+export function checkArrival(host: MachineHost, index: IndexSchema, entries: IndexEntries, position: string): void {
   const { high, low } = rangeOfValue(index, valueIn(position));
   const [first, second] = entries.range(low, high);
   if (second !== undefined) report(host, index, first!, second);
@@ -24,7 +19,7 @@ export function checkArrival(
 export async function searchDuplicates(
   host: MachineHost,
   index: IndexSchema,
-  entries: SortedPages<string>,
+  entries: IndexEntries,
   hasEnded: () => boolean,
 ): Promise<void> {
   const pace = pacer(host.clock);

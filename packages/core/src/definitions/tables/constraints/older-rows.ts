@@ -2,7 +2,6 @@ import type { MachineHost } from '../../../node/machine/hosts.js';
 import { pacer } from '../../../util/pacer.js';
 import { attempt } from '../../../util/thrown.js';
 import type { IndexedRows } from '../indexed-rows.js';
-import { viewOf } from '../packed-rows/packed-rows.js';
 import { justAfter } from '../positions.js';
 import { boundsOf } from '../range.js';
 import { KnownProperties } from './known-properties.js';
@@ -23,8 +22,7 @@ export async function checkOlderRows(
     let first: Error | undefined;
     let count = 0;
     for (let pause: Promise<void> | undefined; ; pause = undefined) {
-      for (const slot of rows.range(nextId, high)) {
-        const row = viewOf(slot);
+      for (const row of rows.peekRange(nextId, high)) {
         // A row that cannot be migrated is reported by the first call or snapshot that reads it.
         const state = attempt(() => row.state);
         const error =

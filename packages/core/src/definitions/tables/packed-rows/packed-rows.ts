@@ -1,12 +1,28 @@
 import { InvalidArgumentError } from '../../../errors.js';
 import { describeThrown } from '../../../util/thrown.js';
-import { commonLength, compareKeys, compareRecord, keyInRecord, recordOf, valueInRecord } from '../../keyed/records.js';
+import { commonLength, compareKeys, recordOf, utf8LengthOf } from '../../keyed/records.js';
 import { MIN_PAGES_TO_CACHE, RowCache } from '../../keyed/row-cache.js';
 import { nameOf } from '../../keyed/row-ids.js';
 import type { Encoded } from '../../keyed/snapshot.js';
 import type { Row } from '../../keyed/sorted-map.js';
 import { SortedPages } from '../../keyed/sorted-pages.js';
-import { isWorthPacking, MAX_RECORD_LENGTH } from './packing.js';
+import type { Place } from '../../keyed/sorted-pages.js';
+import { isWorthPacking, MAX_RECORD_LENGTH, SAMPLE_INTERVAL } from './packing.js';
+import {
+  append,
+  compact,
+  compareAt,
+  isFlagged,
+  keyAt,
+  recordsOf,
+  reserve,
+  runAt,
+  unflagged,
+  usedBytesOf,
+  valueAt,
+  withRecords,
+} from './record-page.js';
+import type { RecordPage, Records } from './record-page.js';
 import { requireStackSpace } from '../stack.js';
 
 /** A state is undefined for a placeholder of a `split` that has turned out to have no row (`migration.ts`). */
@@ -23,18 +39,21 @@ export interface TableRow extends Row<object | undefined> {
  */
 const HOT = 2;
 
-/** A string is a record. */
-type Slot = TableRow | string;
+/** A map with this many pages packs a new row immediately. Otherwise, an import would fill the heap until the next scan. */
+const MIN_PAGES_TO_PACK_NEW = 1024;
 
-/** Replaces the leading comma in the record of a row that `put` has stored. JSON escapes this character everywhere else. */
-const WRITTEN = '\u0002';
+/** A number is a packed row (`record-page.ts`). It is flagged if `put` has stored the row. */
+type Slot = TableRow | number;
+
+/** A row that a scan has encoded, and its record. */
+type Candidate = [row: TableRow, record: string];
 
 /**
  * The rows of all tables, in one sorted key space. A stored state is never modified: a command works on a copy, which replaces the
  * state once nothing can fail.
  *
- * A small row that no call has used since the last snapshot or restore is packed: it is only its record, the text that a snapshot has
- * for it. That is one object for the garbage collector, a restore need not parse it, and the next snapshot need not encode it. `use`
+ * A small row that no call has used since the last snapshot or restore is packed: it is only its record, the bytes that a snapshot has
+ * for it. The garbage collector does not see those, a restore need not parse it, and the next snapshot need not encode it. `use`
  * replaces a record with a row, and `scan` packs the row again unless it is hot. Neither changes the contents, so both write to shared pages too.
  */
 export class PackedRows extends SortedPages<Slot> {
@@ -43,22 +62,37 @@ export class PackedRows extends SortedPages<Slot> {
   readonly #written = Symbol('written');
   readonly #loaded = Symbol('loaded');
   #scans = 0;
+  /** How many more new rows stay unpacked, because a recent one was not worth packing. */
+  #unsampled = 0;
   /** Has only rows that are also in the pages, because `put` changes them in place. A restore or a bulk insert adds none. */
   #cache: RowCache<TableRow> | undefined;
 
   /** Takes the previous version's `items`. Rows that the new version would encode differently come as migrations, not as records. */
   static adopt(items: SortedPages<TableRow>): PackedRows {
-    const unwritten = (record: string): string => (record[0] === WRITTEN ? withFirst(',', record) : record);
-    const slotOf = (item: TableRow): Slot => (item instanceof RecordView ? unwritten(item.record) : item);
-    return new PackedRows(items.converted((page) => page.map(slotOf)));
+    const pageOf = (rows: readonly TableRow[]): Slot[] => {
+      const records = rows.find((row) => row instanceof RecordView)?.records;
+      const slotOf = (row: TableRow): Slot =>
+        row instanceof RecordView && row.records === records ? unflagged(row.slot) : row;
+      return withRecords(rows.map(slotOf), records);
+    };
+    // The items may come from another copy of this package.
+    return new PackedRows(new SortedPages(items).converted(pageOf));
   }
 
-  protected override keyOf(slot: Slot): string {
-    return typeof slot === 'string' ? keyInRecord(slot) : slot.key;
+  protected override keyAt(slots: readonly Slot[], at: number): string {
+    return viewAt(slots, at).key;
   }
 
-  protected override isBelow(slot: Slot, key: string): boolean {
-    return typeof slot === 'string' ? compareRecord(slot, key) < 0 : slot.key < key;
+  protected override isBelow(slots: readonly Slot[], at: number, key: string): boolean {
+    const slot = slots[at]!;
+    return typeof slot === 'number' ? compareAt(slots, slot, key) < 0 : slot.key < key;
+  }
+
+  protected override slice(slots: readonly Slot[], from: number, to: number): Slot[] {
+    const page = withRecords(slots.slice(from, to), recordsOf(slots));
+    // Half of a page must not keep the other half's records alive.
+    if (page.length < slots.length) compact(page, usedBytesOf(page));
+    return page;
   }
 
   protected override search(slots: readonly Slot[], key: string, low: string, high: string): number {
@@ -68,8 +102,8 @@ export class PackedRows extends SortedPages<Slot> {
     for (let end = slots.length, middle = end - 1; at < end; middle = (at + end) >>> 1) {
       const slot = slots[middle]!;
       const order =
-        typeof slot === 'string'
-          ? compareRecord(slot, key, (skipped ??= commonLength(low, high)))
+        typeof slot === 'number'
+          ? compareAt(slots, slot, key, (skipped ??= commonLength(low, high)))
           : compareKeys(slot.key, key);
       if (order === 0) return middle;
       if (order < 0) at = middle + 1;
@@ -84,46 +118,71 @@ export class PackedRows extends SortedPages<Slot> {
     if (cached !== undefined) return used(cached);
     const { items, at, isFound } = this.locate(key);
     if (!isFound) return undefined;
-    const slot = items[at]!;
-    const row = typeof slot === 'string' ? ((items as Slot[])[at] = this.#unpack(slot, key)) : slot;
+    const row = this.#unpack(items, at, key);
     if (this.pageCount >= MIN_PAGES_TO_CACHE) (this.#cache ??= new RowCache()).add(row);
     return used(row);
   }
 
   /** Like `use`, for each row of a range. */
   useRange(low: string, high: string, reverse: boolean): Generator<TableRow> {
-    const unpack = (slot: Slot): Slot => used(typeof slot === 'string' ? this.#unpack(slot, keyInRecord(slot)) : slot);
-    return this.range(low, high, reverse, unpack) as Generator<TableRow>;
+    return this.walk(low, high, reverse, (slots, at) => used(this.#unpack(slots, at)));
   }
 
-  #unpack(record: string, key: string): TableRow {
-    return { key, state: parse(record, key), origin: record[0] === WRITTEN ? this.#written : this.#loaded, uses: 0 };
+  #unpack(slots: readonly Slot[], at: number, knownKey?: string): TableRow {
+    const slot = slots[at]!;
+    if (typeof slot !== 'number') return slot;
+    const records = recordsOf(slots);
+    const key = knownKey ?? keyAt(records, slot);
+    const origin = isFlagged(slot) ? this.#written : this.#loaded;
+    return ((slots as Slot[])[at] = { key, state: parse(records, slot, key), origin, uses: 0 });
   }
 
   /** Returns a row for work that visits all of them, and leaves it packed. */
   peek(key: string): TableRow | undefined {
-    const slot = this.#cache?.get(key) ?? this.get(key);
-    return typeof slot === 'string' ? new RecordView(slot, key) : slot;
+    const cached = this.#cache?.get(key);
+    if (cached !== undefined) return cached;
+    const { items, at, isFound } = this.locate(key);
+    return isFound ? viewAt(items, at, key) : undefined;
+  }
+
+  /** Like `peek`, for each row of a range. */
+  peekRange(low: string, high: string | undefined): Generator<TableRow> {
+    return this.walk(low, high, false, viewAt);
   }
 
   /** A copy that leaves the rows packed. `put` may give a row a new state in place, so the copy preserves only the keys. */
   items(): SortedPages<TableRow> {
-    return this.converted((page) => page.map(viewOf));
+    return this.converted((slots) => slots.map((_, at) => viewAt(slots, at)));
   }
 
   /** Whether `put` has stored the row, and not a restore or the previous version. */
   isWritten(key: string): boolean {
     const slot = this.#cache?.get(key) ?? this.get(key);
-    return typeof slot === 'string' ? slot[0] === WRITTEN : slot?.origin === this.#written;
+    return typeof slot === 'number' ? isFlagged(slot) : slot?.origin === this.#written;
   }
 
-  /** Adds a row of a snapshot, or its record. */
-  load(key: string, row: object | string): void {
-    this.add(typeof row === 'string' ? row : { key, state: row, origin: this.#loaded, uses: 0 }, key);
+  /** Adds a row of a snapshot. */
+  load(key: string, state: object): void {
+    this.add({ key, state, origin: this.#loaded, uses: 0 });
   }
 
-  /** Adds or replaces a row, and returns true if it is new. An open scan keeps the old one, and so does another map. */
-  put(key: string, state: object): boolean {
+  /** Adds a row of a snapshot, and leaves it packed. */
+  loadRecord(key: string, record: Uint8Array): void {
+    this.#addRecord(this.locate(key), record, record.length, false);
+  }
+
+  #addRecord(place: Place<Slot>, record: Uint8Array | string, bytes: number, isWritten: boolean): boolean {
+    const page = this.writable(place.page);
+    // A page that grows at its end usually gets more rows soon.
+    reserve(page, bytes, place.at === page.length ? 2.1 : 1.25);
+    return this.addAt(place, append(page, record, isWritten));
+  }
+
+  /**
+   * Adds or replaces a row, and returns true if it is new. An open scan keeps the old one, and so does another map. `textOf`
+   * returns what a snapshot would have for the state, if that is text.
+   */
+  put(key: string, state: object, textOf?: (state: object) => string | undefined): boolean {
     const row: { state: object | undefined; origin?: symbol; uses?: number } | undefined = this.#cache?.get(key);
     if ((row?.origin === this.#written || row?.origin === this.#loaded) && this.#scans === 0) {
       // This needs no search, and leaves less garbage.
@@ -132,7 +191,15 @@ export class PackedRows extends SortedPages<Slot> {
       return false;
     }
     this.#cache?.delete(key);
-    return this.add({ key, state, origin: this.#written, uses: row?.uses ?? 0 }, key);
+    const place = this.locate(key);
+    if (!place.isFound && this.pageCount >= MIN_PAGES_TO_PACK_NEW && --this.#unsampled < 0) {
+      const text = textOf?.(state);
+      const record = text !== undefined && text.length < MAX_RECORD_LENGTH ? recordOf(key, text) : undefined;
+      const bytes = record === undefined ? Infinity : utf8LengthOf(record);
+      if (isWorthPacking(bytes, key, state)) return this.#addRecord(place, record!, bytes, true);
+      this.#unsampled = SAMPLE_INTERVAL;
+    }
+    return this.addAt(place, { key, state, origin: this.#written, uses: row?.uses ?? 0 });
   }
 
   override delete(key: string): boolean {
@@ -146,26 +213,29 @@ export class PackedRows extends SortedPages<Slot> {
     let largeBytes = 0;
     try {
       for (const page of this.pages()) {
-        const pack = this.#createPacker();
-        let records = '';
-        for (const slot of page) {
-          if (typeof slot === 'string') {
-            records += slot;
+        const candidates: Candidate[] = [];
+        for (let at = 0; at < page.length; at++) {
+          const slot = page[at]!;
+          if (typeof slot === 'number') {
+            const { start, end, last } = runAt(page, at);
+            at = last;
+            yield recordsOf(page).bytes.subarray(start, end);
             continue;
           }
+          // The caller may pause after each row, because reading its state may have run a slow migration.
           const value = slot.state && encode(slot.state);
           if (typeof value === 'string' && value.length < MAX_RECORD_LENGTH) {
-            records += pack(slot, value);
-            // The caller may pause here, because reading the state may have run a slow migration.
-            yield '';
+            const record = recordOf(slot.key, value);
+            candidates.push([slot, record]);
+            yield record;
           } else {
-            if (records !== '') yield records.replaceAll(WRITTEN, ',');
-            records = '';
             if (value !== undefined && value.length >= MAX_RECORD_LENGTH) largeBytes += value.length;
             yield [slot.key, value];
           }
         }
-        yield records.replaceAll(WRITTEN, ',');
+        // Writes since the start of the scan have gone to a copy of the page, which is the one to pack. If that has been split
+        // since, some rows stay unpacked until the next scan.
+        this.#pack((candidates.length > 0 ? this.locate(candidates[0]![0].key).items : page) as Slot[], candidates);
       }
       this.largeBytes = largeBytes;
     } finally {
@@ -173,26 +243,28 @@ export class PackedRows extends SortedPages<Slot> {
     }
   }
 
-  /** Returns a function for the rows of one page, in order. It returns a row's record, and packs the row if that is worthwhile. */
-  #createPacker(): (row: TableRow, value: string) => string {
-    // Writes since the start of the scan have gone to a copy of the page, which is the one to pack. If that has been split or copied
-    // again since, some rows stay unpacked until the next scan.
-    let current: Slot[] | undefined;
-    let from = 0;
-    return (row, value) => {
-      const { key, origin, state } = row;
-      const record = recordOf(key, value);
-      if (row.uses === HOT) {
-        row.uses--;
-        return record;
+  /** Packs those of the rows that are worth it and still in the page, and frees the space of unused records. */
+  #pack(page: RecordPage<TableRow>, candidates: readonly Candidate[]): void {
+    const cold: Candidate[] = [];
+    let bytes = 0;
+    for (const [row, record] of candidates) {
+      const length = utf8LengthOf(record);
+      if (row.uses === HOT) row.uses--;
+      else if (isWorthPacking(length, row.key, row.state!)) {
+        cold.push([row, record]);
+        bytes += length;
       }
-      if (!isWorthPacking(record, key, state!)) return record;
-      const packed = withFirst(origin === this.#written ? WRITTEN : ',', record);
-      const at = (current ??= this.locate(key).items as Slot[]).indexOf(row, from);
-      this.#cache?.delete(key);
-      if (at >= 0) current[(from = at)] = packed;
-      return packed;
-    };
+    }
+    if (bytes > 0) reserve(page, bytes, 1);
+    let from = 0;
+    for (const [row, record] of cold) {
+      const at = page.indexOf(row, from);
+      if (at < 0) continue;
+      this.#cache?.delete(row.key);
+      page[(from = at)] = append(page, record, row.origin === this.#written);
+    }
+    const usedBytes = usedBytesOf(page);
+    if (2 * usedBytes < (page.records?.bytes.length ?? 0)) compact(page, usedBytes);
   }
 }
 
@@ -204,28 +276,29 @@ function used(row: TableRow): TableRow {
 /** Parses its record each time that the state is read. */
 class RecordView implements TableRow {
   readonly key: string;
-  readonly record: string;
+  readonly records: Records;
+  readonly slot: number;
 
-  constructor(record: string, key: string) {
+  constructor(records: Records, slot: number, key: string = keyAt(records, slot)) {
+    this.records = records;
+    this.slot = slot;
     this.key = key;
-    this.record = record;
   }
 
   get state(): object {
-    return parse(this.record, this.key);
+    return parse(this.records, this.slot, this.key);
   }
 }
 
-export const viewOf = (slot: Slot): TableRow =>
-  typeof slot === 'string' ? new RecordView(slot, keyInRecord(slot)) : slot;
-
-/** Unlike `+`, `join` creates a flat string, which needs a fraction of the memory. */
-const withFirst = (first: string, record: string): string => [first, record.slice(1)].join('');
+function viewAt(slots: readonly Slot[], at: number, knownKey?: string): TableRow {
+  const slot = slots[at]!;
+  return typeof slot === 'number' ? new RecordView(recordsOf(slots), slot, knownKey) : slot;
+}
 
 /** A member that has the row unpacked would not fail, so this error must stop the node (`Transaction.failure`). */
-function parse(record: string, key: string): object {
+function parse(records: Records, slot: number, key: string): object {
   try {
-    return valueInRecord(record) as object;
+    return valueAt(records, slot) as object;
   } catch (error) {
     requireStackSpace();
     throw new InvalidArgumentError(`cannot decode ${nameOf(key)} of the snapshot: ${describeThrown(error)}`);

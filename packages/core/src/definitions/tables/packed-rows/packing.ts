@@ -9,6 +9,9 @@ const MAX_VALUES = 32;
 /** An object or array takes as long to parse as this many other values. */
 const VALUES_PER_OBJECT = 4;
 
+/** Neighboring rows are usually alike, so one row decides for this many. */
+export const SAMPLE_INTERVAL: number = 64;
+
 // The approximate sizes of V8's objects on a 64-bit machine.
 const SLOT_BYTES = 8;
 const STRING_BYTES = 16;
@@ -21,16 +24,12 @@ const MAX_INTERNED_STRING = 10;
 /** Rows often share a longer string, such as a template, of which each record would have a copy. */
 const MAX_OWN_STRING = 48;
 
-/** One such character doubles the size of the whole record. */
-const TWO_BYTES = /[^\0-\xff]/;
-
 /** A record repeats the property names, which objects share. So a row with long names and small values is smaller unpacked. */
-export function isWorthPacking(record: string, key: string, row: object): boolean {
-  if (record.length > MAX_RECORD_LENGTH) return false;
+export function isWorthPacking(recordBytes: number, key: string, row: object): boolean {
+  if (recordBytes > MAX_RECORD_LENGTH) return false;
   const size = { bytes: ROW_BYTES + key.length, values: 0 };
   addSize(row, size);
-  if (size.values > MAX_VALUES) return false;
-  return 2 * record.length <= size.bytes || (record.length <= size.bytes && !TWO_BYTES.test(record));
+  return size.values <= MAX_VALUES && recordBytes <= size.bytes;
 }
 
 /** Stops beyond `MAX_VALUES`, which also ends a cycle. */

@@ -4,12 +4,7 @@ import { tableOf } from '../../keyed/row-ids.js';
 import { readObjects } from '../../keyed/snapshot.js';
 import type { Model } from '../../model.js';
 import { PackedRows } from './packed-rows.js';
-import { isWorthPacking, MAX_RECORD_LENGTH } from './packing.js';
-
-/** Neighboring rows are usually alike, so only one in this many is parsed to decide whether they stay packed. */
-const SAMPLE_INTERVAL = 64;
-
-const decoder = new TextDecoder();
+import { isWorthPacking, MAX_RECORD_LENGTH, SAMPLE_INTERVAL } from './packing.js';
 
 /** Reads the rows of a snapshot. */
 export async function readRows(
@@ -29,8 +24,9 @@ export async function readRows(
     const isCandidate = format.text !== undefined && record.length <= MAX_RECORD_LENGTH;
     // The first sample also reveals a snapshot of another codec.
     if (isCandidate && candidates++ % SAMPLE_INTERVAL === 0)
-      packs = isWorthPacking(decoder.decode(record), id, format.decode(bytes) as object);
-    rows.load(id, isCandidate && packs ? decoder.decode(record) : (format.decode(bytes) as object));
+      packs = isWorthPacking(record.length, id, format.decode(bytes) as object);
+    if (isCandidate && packs) rows.loadRecord(id, record);
+    else rows.load(id, format.decode(bytes) as object);
   });
   return rows;
 }
