@@ -40,7 +40,7 @@ export class Readiness {
   }
 
   async #read(): Promise<string | undefined> {
-    const { state, leaderId, autopilot, replicationStalled, diskFull } = this.#node.status();
+    const { state, leaderId, autopilot, replicationStalled, diskFull, rebuildsIndexes } = this.#node.status();
     if (state !== 'running') return 'the node is stopped';
     const expired = certificateProblem(this.#tls);
     if (expired !== undefined) return expired;
@@ -49,6 +49,7 @@ export class Readiness {
       return `the node is ${autopilot.phase}${autopilot.waitingFor === undefined ? '' : `: waiting for ${autopilot.waitingFor}`}`;
     }
     if (leaderId === undefined) return 'no leader is known';
+    if (rebuildsIndexes === true) return 'building the indexes of the tables';
     if (replicationStalled === true && !diskFull)
       return 'replication is stalled: no quorum stores the entries of this leader';
     try {
