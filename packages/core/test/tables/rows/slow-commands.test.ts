@@ -58,6 +58,31 @@ describe('a burst that takes longer than the election timeout', () => {
   });
 });
 
+describe('commands that each take a fifth of the election timeout', () => {
+  test('do not wait for a round trip, and keep the leader', async () => {
+    const t = await startRows(rows(), undefined, { electionTimeoutMs: { min: 500, max: 1000 } });
+    const { term } = t.node(t.leader()).status();
+    t.network.setFaults({ delayMs: { min: 35, max: 35 } });
+    const startedAt = t.clock.now();
+    await t.run(t.node(t.leader()).proposeMany(Array(20).fill(script(() => t.block(100))), { timeoutMs: 9000 }));
+    expect(t.clock.now() - startedAt).toBeLessThan(20 * 110 + 4 * 70);
+    expect(t.node(t.leader()).status().term).toBe(term);
+    t.network.setFaults(undefined);
+    await t.clock.advance(100);
+  });
+
+  test('stop running when their entries do not commit', async () => {
+    const t = await startRows(rows(), undefined, { electionTimeoutMs: { min: 500, max: 1000 } });
+    const leader = t.leader();
+    await t.propose(leader, add);
+    t.network.isolate(leader);
+    let runs = 0;
+    watch(t.node(leader).proposeMany(Array(20).fill(script(() => (runs++, t.block(100))))));
+    await t.clock.advance(3000);
+    expect(runs).toBe(3);
+  });
+});
+
 describe('a command that outlasts the election timeout', () => {
   async function startSlow(size: number) {
     const t = await startRows(rows(), upTo(size).map(String));
