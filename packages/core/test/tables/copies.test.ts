@@ -1,6 +1,7 @@
 // These tests count the steps that dominate the CPU time of calls on large rows.
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { structuredCodec, table } from '../../src/index.js';
+import { attempt } from '../../src/util/thrown.js';
 import { startTickets } from '../node/support/tickets.js';
 import { keysOf, script, scripted } from './support.js';
 import type { Db, Row } from './support.js';
@@ -87,6 +88,62 @@ describe.each([
     await t.propose('1', ...script((db) => void (db.a.get('k').last = 1)));
     const row: Row = await t.read('1', ...script((db) => db.a.get('k')));
     expect([Object.getPrototypeOf(row), Object.entries(row)]).toEqual([Object.prototype, [...entries, ['last', 1]]]);
+  });
+});
+
+describe('an index function', () => {
+  const stored = () => ({ n: 1, other: 0, tags: ['b', 'a'], at: new Date(5) });
+  const list = script((db) => db.a.list({ index: 'i', limit: 9 }).items);
+
+  test('gets no copy, and runs once for a write that leaves its fields unchanged', async () => {
+    let calls = 0;
+    const a = table<Row>().index('i', (row: Row) => (calls++, [row.n]));
+    const t = await start({ tables: { a, b: table() } }, (db) => [db.a, db.b].map((each) => each.set('k', stored())));
+    const write = (name: 'a' | 'b', field: string) =>
+      countVisits('tags', () => t.propose('1', ...script((db) => void db[name].get('k')[field]++)));
+    await t.read('1', ...list);
+    expect(await write('a', 'n')).toBe(await write('b', 'n'));
+    calls = 0;
+    await write('a', 'other');
+    expect(calls).toBe(1);
+  });
+
+  test.each<[string, (row: Row, key: string) => unknown, number]>([
+    ['a field that it reads only for some rows', (row) => (row.n > 0 ? row.other : 9), 7],
+    ['its key', (row, key) => (key === 'k' ? row.other : 9), 7],
+    ['the presence of a field', (row) => Number('extra' in row), 1],
+    ['the number of fields', (row) => Object.keys(row).length, 5],
+    ['a nested value', (row) => row.tags.length, 3],
+  ])('follows a change of %s', async (_, of, value) => {
+    const a = table<Row>().index('i', (row: Row, key: string) => [of(row, key) as number]);
+    const t = await start({ tables: { a } }, (db) => db.a.set('k', stored()));
+    await t.read('1', ...list);
+    await t.propose('1', ...script((db) => void Object.assign(db.a.get('k'), { other: 7, extra: 1 }).tags.push('c')));
+    const counts = script((db) => [db.a.count({ index: 'i' }), db.a.count({ index: 'i', match: [value] })]);
+    expect([await t.read('1', ...counts), t.errors()]).toEqual([[1, 1], []]);
+  });
+
+  test.each<(row: Row) => unknown>([
+    (row) => row.n++,
+    (row) => delete row.n,
+    (row) => row.tags.push('c'),
+    (row) => row.at.setTime(9),
+    (row) => Object.defineProperty(row, 'n', { value: 2 }),
+    (row) => Object.getOwnPropertyDescriptor(row, 'tags')!.value.pop(),
+    (row) => row.valueOf().tags.pop(),
+    (row) => (row.tags.pop(), row.n++, row.tags.pop()),
+    (row) => Object.setPrototypeOf(row, null),
+    (row) => Object.freeze(row),
+  ])('cannot change the row with %s, during its call or later', async (change) => {
+    const valueOf = (row: Row) => (change(row), JSON.stringify([row.n, row.tags, row.at]));
+    const kept: Row[] = [];
+    const a = table<Row>()
+      .index('i', (row: Row) => [valueOf(row)])
+      .index('keeps', (row: Row) => (kept.push(row), [row.n]));
+    const t = await start({ tables: { a } }, (db) => db.a.set('k', stored()));
+    for (const row of kept) attempt(() => change(row));
+    const found = await t.read('1', ...script((db) => db.a.list({ index: 'i', match: [valueOf(stored())], limit: 9 })));
+    expect([found, t.errors()]).toStrictEqual([{ items: [{ key: 'k', row: stored() }] }, []]);
   });
 });
 
