@@ -1,7 +1,7 @@
 import type { Codec } from '../state-machine.js';
 
 /**
- * What a server can do with a definition's codec to avoid validating a value twice. Each function gives the same bytes as
+ * What a node or a server can do with a definition's codec to avoid validating a value twice. Each function gives the same bytes as
  * `encode`, or returns undefined if `encode` has to decide. A value that it accepts is only a few dozen levels deep.
  */
 export interface Shortcuts {
@@ -9,6 +9,8 @@ export interface Shortcuts {
   recode?(bytes: Uint8Array): { readonly value: unknown; readonly bytes: Uint8Array } | undefined;
   /** Encodes a result that comes straight from the definition (see `Sharing.returnsCopy`). */
   encodeCopy?(value: unknown): Uint8Array | undefined;
+  /** Encodes a result that `apply` has just returned. The next call may overwrite the bytes. */
+  encodeApplied?(result: unknown): Uint8Array | undefined;
 }
 
 const SHORTCUTS = Symbol.for('raft.codecShortcuts');

@@ -41,7 +41,8 @@ export class ReadSets implements ChangeObserver {
   }
 
   changed(scope: Scope | undefined): void {
-    if (this.#byScope.has(scope)) this.#stale.add(scope);
+    // Even an empty map would compute the hash of a row's id.
+    if (this.#byScope.size > 0 && this.#byScope.has(scope)) this.#stale.add(scope);
   }
 
   positionChanged(scope: string, position: string): void {
