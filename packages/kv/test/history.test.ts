@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { History } from '../src/state-machine/history.js';
+import { encodeRecentHistory } from '../src/state-machine/recent-history.js';
 import type { StoredChange } from '../src/types.js';
 
 /** Passes the key and the value as ranges in the middle of a larger array. */
@@ -61,4 +62,43 @@ it('copies only the values that the reader needs', () => {
   add(history, { revision: 1, key: 'a', value: '1' });
   add(history, { revision: 1, key: 'b', value: '2' });
   expect([...history.from(1, (key) => key === 'b')].map(({ value }) => value)).toEqual(['', '2']);
+});
+
+/** Replaces every change in a history that holds 100. */
+function overwrite(history: History): void {
+  for (let count = 0; count < 100; count++) {
+    const revision = history.latest + 1;
+    add(history, { revision, key: 'k', value: textOf(revision, 1000) });
+  }
+}
+
+it.each(['earlier', 'later'])('keeps a frozen history intact when the %s of two is closed', (closed) => {
+  const history = new History(0, { maxChanges: 100, maxBytes: Infinity });
+  overwrite(history);
+  const earlier = history.frozen();
+  add(history, { revision: 101, key: 'k', value: 'v' });
+  const later = history.frozen();
+  const [first, kept] = closed === 'earlier' ? [earlier, later] : [later, earlier];
+  const expected = [...kept.from(kept.oldest)];
+  first.close();
+  overwrite(history);
+  expect([...kept.from(kept.oldest)]).toEqual(expected);
+});
+
+it('reuses its memory after the recent changes have been encoded', () => {
+  const history = new History(0, { maxChanges: 100, maxBytes: Infinity });
+  overwrite(history);
+  overwrite(history);
+  expect([...encodeRecentHistory(history)!.parts]).not.toEqual([]);
+  const chunks: unknown[] = [];
+  const counting = new Proxy(Uint8Array, {
+    construct(target, args: [number]) {
+      if (args.length === 1) chunks.push(args[0]);
+      return new target(...args);
+    },
+  });
+  vi.stubGlobal('Uint8Array', counting);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  overwrite(history);
+  expect(chunks).toEqual([]);
 });

@@ -50,7 +50,8 @@ export interface PlainTail {
 const revisionField = 0;
 const startField = 1;
 const keyLengthField = 2;
-const kindField = 3;
+/** Holds the length of the value times `kinds`, plus the kind. */
+const valueField = 3;
 const fields = 4;
 
 const deletionsPerBatch = 64;
@@ -59,6 +60,7 @@ const maxCopiedBytes = 64 * 1024;
 const deletion = 0;
 const put = 1;
 const ephemeralPut = 2;
+const kinds = 4;
 
 /** What a change counts toward `maxBytes` besides its key and value. The index may be half empty. */
 const overheadBytes = 2 * fields * Float64Array.BYTES_PER_ELEMENT;
@@ -131,8 +133,9 @@ export class History {
     valueEnd: number,
     isEphemeral: boolean,
   ): void {
-    if (!this.#admit(revision, 1, keyEnd - keyStart + (value === undefined ? 0 : valueEnd - valueStart))) return;
-    this.#push(revision, keyEnd - keyStart, kindOf(value === undefined, isEphemeral));
+    const valueBytes = value === undefined ? 0 : valueEnd - valueStart;
+    if (!this.#admit(revision, 1, keyEnd - keyStart + valueBytes)) return;
+    this.#push(revision, keyEnd - keyStart, valueBytes, kindOf(value === undefined, isEphemeral));
     this.#data.append(key, keyStart, keyEnd);
     if (value !== undefined) this.#data.append(value, valueStart, valueEnd);
   }
@@ -148,14 +151,16 @@ export class History {
     const bytes = changeBytesOf(subject, isDeletion, kept);
     this.#latestBytes += bytes;
     if (!this.#admit(revision, 1, bytes)) return;
-    this.#push(revision, subject.keyEnd - subject.keyStart, kindOf(isDeletion, lease !== noLease));
+    const valueBytes = isDeletion ? 0 : pair.valueEnd - pair.valueStart;
+    this.#push(revision, subject.keyEnd - subject.keyStart, valueBytes, kindOf(isDeletion, lease !== noLease));
     appendChange(this.#data, revision, subject, isDeletion, lease, kept);
   }
 
   /** Adds a detailed change from a snapshot, whose writer may have had higher limits. */
-  addEncoded({ revision, keyBytes, bytes, isDeletion, lease }: ChangeSummary, source: Uint8Array, start: number): void {
+  addEncoded(summary: ChangeSummary, source: Uint8Array, start: number): void {
+    const { revision, keyBytes, valueBytes, bytes, isDeletion, lease } = summary;
     if (!this.#admit(revision, 1, bytes)) return;
-    this.#push(revision, keyBytes, kindOf(isDeletion, lease !== noLease));
+    this.#push(revision, keyBytes, valueBytes, kindOf(isDeletion, lease !== noLease));
     this.#data.append(source, start, start + bytes);
   }
 
@@ -185,7 +190,7 @@ export class History {
   ): Generator<StoredChange, void, void> {
     for (let nth = this.#find(revision) + skip; nth < this.#count; nth++) {
       const key = this.#keyOf(nth);
-      const kind = this.#field(nth, kindField);
+      const kind = this.#kindOf(nth);
       let value: string | undefined;
       if (kind !== deletion) value = needsValue?.(key) === false ? '' : this.#valueOf(nth);
       const change = { revision: this.#field(nth, revisionField), key, value };
@@ -259,6 +264,11 @@ export class History {
     return copy;
   }
 
+  /** Ends the use of a result of {@link frozen}. */
+  close(): void {
+    this.#data.close();
+  }
+
   /**
    * Returns the latest whole revisions up to `last` without their details, for as long as they fit in `maxBytesAt` their
    * first revision. Each change needs `headerBytes` besides its key and value. The result is valid until the history changes.
@@ -282,8 +292,8 @@ export class History {
         revision: this.#field(first + nth, revisionField),
         keyBytes: this.#field(first + nth, keyLengthField),
         bytes: this.#plainBytesOf(first + nth),
-        isDeletion: this.#field(first + nth, kindField) === deletion,
-        isEphemeral: this.#field(first + nth, kindField) === ephemeralPut,
+        isDeletion: this.#kindOf(first + nth) === deletion,
+        isEphemeral: this.#kindOf(first + nth) === ephemeralPut,
       }),
       copyData: (nth, bytes, out, to) => {
         const start = this.#keyStartOf(first + nth);
@@ -308,8 +318,11 @@ export class History {
 
   /** The bytes of the key and the value. */
   #plainBytesOf(nth: number): number {
-    if (this.#field(nth, revisionField) <= this.#detailedAfter) return this.#startOf(nth + 1) - this.#startOf(nth);
-    return this.#field(nth, keyLengthField) + summaryAt(this.#data, this.#startOf(nth)).valueBytes;
+    return this.#field(nth, keyLengthField) + Math.floor(this.#field(nth, valueField) / kinds);
+  }
+
+  #kindOf(nth: number): number {
+    return this.#field(nth, valueField) & (kinds - 1);
   }
 
   #revisionBefore(nth: number): LogIndex {
@@ -323,7 +336,7 @@ export class History {
     if (!this.#admit(revision, keys.length, bytes)) return;
     for (let at = 0; at < keys.length; at++) {
       const { bytes: key, keyStart, keyBytes } = keys[at]!;
-      this.#push(revision, keyBytes, deletion);
+      this.#push(revision, keyBytes, 0, deletion);
       this.#data.append(key, keyStart, keyStart + keyBytes);
     }
   }
@@ -336,14 +349,14 @@ export class History {
   }
 
   /** Indexes a change. The caller appends its data next. */
-  #push(revision: LogIndex, keyBytes: number, kind: number): void {
+  #push(revision: LogIndex, keyBytes: number, valueBytes: number, kind: number): void {
     if (this.#count * fields === this.#index.length) this.#growIndex();
     const index = this.#index;
     const at = this.#elementOf(this.#count++);
     index[at + revisionField] = revision;
     index[at + startField] = this.#data.end;
     index[at + keyLengthField] = keyBytes;
-    index[at + kindField] = kind;
+    index[at + valueField] = valueBytes * kinds + kind;
   }
 
   /** Evicts until `changes` with a total of `bytes` fit. If they never do, their own revision is dropped too. */

@@ -43,12 +43,13 @@ export function encodeRecentHistory(
   last: LogIndex = history.latest,
   from: LogIndex = Infinity,
 ): { length: number; parts: Iterable<Uint8Array> } | undefined {
-  const tail = tailOf(history.frozen(), last, from);
-  if (tail.count === 0) return undefined;
-  return { length: headerBytes + tail.count * changeBytes + tail.dataBytes, parts: partsOf(tail) };
+  const frozen = history.frozen();
+  const tail = tailOf(frozen, last, from);
+  if (tail.count === 0) return void frozen.close();
+  return { length: headerBytes + tail.count * changeBytes + tail.dataBytes, parts: partsOf(tail, frozen) };
 }
 
-function* partsOf(tail: PlainTail): Generator<Uint8Array> {
+function* partsOf(tail: PlainTail, frozen: History): Generator<Uint8Array> {
   const header = new DataView(new ArrayBuffer(headerBytes));
   header.setUint8(0, format);
   header.setFloat64(1, tail.after, true);
@@ -76,6 +77,7 @@ function* partsOf(tail: PlainTail): Generator<Uint8Array> {
       tail.copyData(nth, sizes[nth]!, out, at);
     yield out.subarray(0, at);
   }
+  frozen.close();
 }
 
 /** Returns undefined for an unknown format or malformed data, because the store works without its history. */
