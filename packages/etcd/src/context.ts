@@ -72,9 +72,8 @@ export class EtcdContext {
   }
 
   /**
-   * Proposes a command through the leader. The log keeps `command`, so it must not be a view of a larger buffer.
-   * `growthBytes` is the memory that it may add; with 0, it is accepted even when memory is full. A command with
-   * `shed: false` must be idempotent.
+   * Proposes a command through the leader. `growthBytes` is the memory that it may add; with 0, it is accepted even when
+   * memory is full. A command with `shed: false` must be idempotent.
    */
   async propose(
     command: Uint8Array,

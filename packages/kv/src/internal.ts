@@ -22,6 +22,7 @@ export type { StoreNode } from './server/node.js';
 export { CompareResult, CompareTarget, maxEtcdItems, SortOrder, SortTarget } from './state-machine/etcd/types.js';
 export type { EtcdCompare, EtcdFailure, EtcdOperation, EtcdResponse } from './state-machine/etcd/types.js';
 export { checkKeyBytes, checkValueBytes } from './limits.js';
+export { encodePooledSet } from './wire/command.js';
 export { toBinary } from './bytes.js';
 export type { DetailedChange, HistoryBounds, PastRecord } from './types.js';
 export type { PendingWatch } from './server/change-scan.js';

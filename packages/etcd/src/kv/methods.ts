@@ -1,4 +1,4 @@
-import { encodeSet } from '@raft/kv';
+import { encodePooledSet } from '@raft/kv/internal';
 import type { EtcdFailure, EtcdOperation, EtcdResponse, StoreAnswer, StoreResult } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
@@ -107,15 +107,16 @@ export function kvService(context: EtcdContext): { readonly methods: Method[]; r
       role: 'write',
       request: PutRequest,
       response: PutResponse,
-      async handle(request, call) {
+      // An async function would keep the request in memory until its command is applied.
+      handle(request, call) {
         const checked = validator();
         const operation = checked.put(request);
         if (request.lease !== 0 || request.prevKv || request.ignoreValue || request.ignoreLease) {
-          return respond(await write(operation, checked, call));
+          return write(operation, checked, call).then(respond);
         }
         // Replicas apply a plain set without decoding it.
-        const command = encodeSet(request.key, request.value);
-        return respond(await context.propose(command, command.length, call));
+        const command = encodePooledSet(request.key, request.value);
+        return context.propose(command, command.length, call).then(respond);
       },
     }),
     method({

@@ -65,8 +65,7 @@ export class Call implements EtcdStream<unknown>, RequestConsumer {
     this.timeoutMs = host.context.service.timeout(allowedMs);
     this.#deadline = allowedMs === 0 ? Infinity : realTime.now() + allowedMs;
     this.#requiresLeader = metadata.requiresLeader;
-    connection.calls.add(this);
-    protocol.output.on('close', () => this.closed());
+    connection.add(this, protocol.output);
     this.#requests = new RequestReader(this, connection, protocol, 'handle' in method);
     this.#responses = new ResponseWriter(this, connection, protocol);
   }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
 import type { ConnectionLimits } from '@raft/net';
 import { maxStrangerBytes, remoteName, WaitingCalls } from '@raft/net/internal';
 import { etcdError } from '../errors.js';
@@ -29,7 +30,6 @@ export class Connection {
   readonly socket: Socket;
   readonly name: string;
   readonly limits: PortLimits;
-  readonly calls: Set<OpenCall> = new Set();
   readonly waitingCalls: WaitingCalls;
   /** False until the client has made a request with a valid token, if tokens are required. */
   isAdmitted = false;
@@ -41,6 +41,9 @@ export class Connection {
   hasLateHeaders: (now: number) => boolean = () => false;
   /** The estimated size of the responses that are not built yet. `addReplyBytes` counts them too. */
   estimatedBytes = 0;
+  /** Not a `Set`, whose replaced tables keep finished calls alive until a full garbage collection. */
+  readonly #calls: (OpenCall | undefined)[] = [];
+  readonly #freeSlots: number[] = [];
   readonly #requests = new OpenRequests();
   readonly #waitingToRead = new Set<OpenCall>();
   readonly #waitingToWrite = new Set<OpenCall>();
@@ -58,6 +61,14 @@ export class Connection {
     socket.once('close', () => {
       for (const call of this.calls) call.closed();
     });
+  }
+
+  get calls(): OpenCall[] {
+    return this.#calls.filter((call) => call !== undefined);
+  }
+
+  get callCount(): number {
+    return this.#calls.length - this.#freeSlots.length;
   }
 
   get maxCalls(): number {
@@ -110,8 +121,18 @@ export class Connection {
     this.#wakeSoon();
   }
 
+  /** The listener does not refer to the call, because Node.js keeps a closed stream until a full garbage collection. */
+  add(call: OpenCall, output: Writable): void {
+    const slot = this.#freeSlots.pop() ?? this.#calls.length;
+    this.#calls[slot] = call;
+    output.on('close', () => {
+      this.#calls[slot]!.closed();
+      this.#calls[slot] = undefined;
+      this.#freeSlots.push(slot);
+    });
+  }
+
   remove(call: OpenCall): void {
-    this.calls.delete(call);
     this.waitingCalls.delete(call);
     this.#waitingToRead.delete(call);
     this.#waitingToWrite.delete(call);
@@ -119,7 +140,7 @@ export class Connection {
   }
 
   check(now: number): void {
-    if (this.calls.size > 0) this.activeAt = now;
+    if (this.callCount > 0) this.activeAt = now;
     for (const call of this.calls) call.check(now);
     // Only an admitted client gets large responses, which can take long on a slow link.
     this.#requests.check(now, this.isAdmitted ? this.limits.frameTimeoutMs : this.limits.silenceTimeoutMs);

@@ -47,8 +47,8 @@ export async function openListener(
   const sessions = new Set<ServerHttp2Session>();
   const evictIdle = (): boolean => {
     const cutoff = realTime.now() - limits.idleTimeoutMs;
-    for (const { socket, isAdmitted, calls, activeAt } of connections.values()) {
-      if (!isAdmitted || calls.size > 0 || activeAt > cutoff) continue;
+    for (const { socket, isAdmitted, callCount, activeAt } of connections.values()) {
+      if (!isAdmitted || callCount > 0 || activeAt > cutoff) continue;
       socket.destroy();
       return connections.delete(socket);
     }
@@ -166,7 +166,7 @@ export async function openListener(
     if (context.state.isGone) dismissClients();
   };
   const timer = realTime.setInterval(checkAll, checkIntervalMs, { ref: false });
-  const calls = () => [...connections.values()].flatMap((connection) => [...connection.calls]);
+  const calls = () => [...connections.values()].flatMap((connection) => connection.calls);
 
   return {
     address: listener.address,

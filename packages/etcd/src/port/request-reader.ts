@@ -35,17 +35,20 @@ export class RequestReader {
     this.#connection = connection;
     this.#protocol = protocol;
     this.#isUnary = isUnary;
-    protocol.input.on('data', (chunk: Buffer) => {
-      if (this.#isStopped || (isUnary && this.#state === 'busy')) return;
-      this.#silentSince = undefined;
-      protocol.reader.push(chunk);
-      this.#read();
-    });
-    protocol.input.on('end', () => {
-      this.#hasAllInput = true;
-      this.#read();
-    });
+    protocol.input.on('data', this.#onData).on('end', this.#onEnd);
   }
+
+  readonly #onData = (chunk: Buffer): void => {
+    if (this.#isUnary && this.#state === 'busy') return;
+    this.#silentSince = undefined;
+    this.#protocol.reader.push(chunk);
+    this.#read();
+  };
+
+  readonly #onEnd = (): void => {
+    this.#hasAllInput = true;
+    this.#read();
+  };
 
   /** What the current request counts toward the connection's limit. */
   get reservedBytes(): number {
@@ -80,7 +83,8 @@ export class RequestReader {
   stop(): void {
     this.#isStopped = true;
     if (this.#state !== 'busy') this.#release();
-    // Discard the rest of the request, so that the connection stays usable.
+    // Discard the rest of the request, so that the connection stays usable. Listeners would keep the call in memory.
+    this.#protocol.input.off('data', this.#onData).off('end', this.#onEnd);
     if (this.#protocol.input.isPaused()) this.#protocol.input.resume();
   }
 

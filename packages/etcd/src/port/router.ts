@@ -104,7 +104,7 @@ export class Router implements CallHost {
         this.context.authorize(method.role, caller);
         if (!connection.isAdmitted) this.#admit(connection);
       }
-      if (connection.calls.size >= connection.maxCalls) throw etcdError('tooManyRequests');
+      if (connection.callCount >= connection.maxCalls) throw etcdError('tooManyRequests');
       const clientTimeoutMs = parseTimeout(headers['grpc-timeout']);
       const requiresLeader = (headers['hasleader'] ?? headers['grpc-metadata-hasleader']) === 'true';
       void new Call(this, connection, protocol, method, { caller, clientTimeoutMs, requiresLeader });

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@raft/core';
 import { checkFlag, checkObject, wrongNumber } from '@raft/core/internal';
 import { DecodeError, kvV1 } from '@raft/proto';
-import { bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/internal';
+import { allocatePooled, bytesFieldBytes, varintBytes, WireReader, writeVarint } from '@raft/proto/internal';
 import { type Bytes, checkBytes, toBytes } from '../bytes.js';
 import { changesSet } from '../unsafe-options.js';
 
@@ -43,6 +43,11 @@ const Tag = {
 
 export function encodeSet(key: Bytes, value: Bytes): Uint8Array {
   return encodeKeyValue(BodyTag.set, bytesOf('key', key), bytesOf('value', value));
+}
+
+/** Like {@link encodeSet}, but returns a view of a shared buffer, which is much cheaper to allocate. */
+export function encodePooledSet(key: Uint8Array, value: Uint8Array): Uint8Array {
+  return encodeKeyValue(BodyTag.set, key, value, true);
 }
 
 export function encodeDelete(key: Bytes): Uint8Array {
@@ -100,11 +105,12 @@ function bytesOf(name: string, value: unknown): Uint8Array {
 }
 
 /** Encodes the body of a set or delete as the field `tag`. */
-function encodeKeyValue(tag: number, key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
+function encodeKeyValue(tag: number, key: Uint8Array, value: Uint8Array | undefined, isPooled = false): Uint8Array {
   const keyBytes = key.length === 0 ? 0 : bytesFieldBytes(key.length);
   const valueBytes = value === undefined || value.length === 0 ? 0 : bytesFieldBytes(value.length);
   const bodyBytes = keyBytes + valueBytes;
-  const out = new Uint8Array(bytesFieldBytes(bodyBytes));
+  const length = bytesFieldBytes(bodyBytes);
+  const out = isPooled ? allocatePooled(length) : new Uint8Array(length);
   out[0] = tag;
   let at = writeVarint(out, 1, bodyBytes);
   if (keyBytes > 0) at = writeBytesField(out, at, Tag.key, key);
