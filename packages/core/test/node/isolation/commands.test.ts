@@ -39,6 +39,19 @@ describe.each([8, 100, 5000])('a command of %i bytes', (length) => {
     expect([seen[0], seen[1], seen[2]]).toEqual([1, 2, 1]);
   });
 
+  test('in a session shares no bytes with its caller', async () => {
+    const methods = {
+      codec: undefined,
+      apply: (entries: readonly { command: Uint8Array }[]) => entries.map(({ command }) => command.slice(0, 1)),
+    } as never;
+    const { node, run } = await startBank(methods);
+    const session = { id: await run(node.registerSession()), sequence: 1 };
+    const reused = new Uint8Array(length).fill(1);
+    const write = node.propose(reused as never, { session });
+    reused.fill(8);
+    expect(await run(write)).toEqual(Uint8Array.of(1));
+  });
+
   test.each([copyForLog, (bytes: Uint8Array) => ownBytesFor(undefined, bytes)])('is copied faithfully', (copy) => {
     const whole = new Uint8Array(length).fill(7);
     const view = Buffer.alloc(length + 3, 7).subarray(3);
