@@ -2,17 +2,20 @@ import type { Codec } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
 import { decodeMessage } from '@raft/proto/internal';
 import { detached, encodeResponse } from '@raft/service/internal';
-import { decodeResponse, encodeResult } from '../wire/response.js';
+import { decodeResponse, encodeResult, encodeSetResult } from '../wire/response.js';
 import type { StoreResult, KvValue } from '../types.js';
 
 /** No Response starts with this byte, because 0 is not a field number. */
 const doneByte = 0;
 const errorTag = 0x0a;
+/** The session table copies each result, so a set does not need a new array. */
+const setResults: Uint8Array[] = [];
 
 /** Encodes results for the session table: the Response that the client gets, and no bytes for a malformed command. */
 export const resultCodec: Codec<StoreResult> = { encode, decode };
 
 function encode(result: StoreResult): Uint8Array {
+  if (result.type === 'set') return encodeSetResult(result.revision, setResults);
   if (result.type === 'malformed') return new Uint8Array(0);
   // The etcd port has no sessions, so no client can ask for those results again.
   if (result.type === 'done' || result.type === 'etcd' || result.type === 'etcdFailure') return Uint8Array.of(doneByte);

@@ -137,7 +137,7 @@ export class IoThread implements SystemCalls {
     request.offset = this.#usedBytes;
     // Copies to and from shared memory are several times faster when they are aligned.
     this.#usedBytes += Math.ceil(bytes.length / 8) * 8;
-    if (operation !== Operation.read) this.#data.set(bytes, request.offset);
+    if (operation !== Operation.read) Buffer.prototype.copy.call(bytes, this.#data, request.offset);
     const slots = this.#slots;
     const at = (Atomics.load(this.#submitted, 0) & (SLOTS - 1)) * SLOT_FIELDS;
     slots[at] = operation;

@@ -55,8 +55,11 @@ export class MapView {
   preserve(stored: Stored): void {
     if (stored.revision > this.#revision || stored.compareKey(this.#position, 0, this.#position.length) < 0) return;
     if (this.#source.wasDeleted(stored)) return;
-    const copy = this.#saved.add(stored, stored);
-    this.#savedOrder.add(copy, stored);
+    // Pass the same shapes as a write does. Another one would make V8 recompile the write path into slower code.
+    const { bytes, keyStart, keyEnd, valueStart, valueEnd, revision, createRevision, version, lease } = stored;
+    const pair = { bytes, keyStart, keyEnd, valueStart, valueEnd };
+    const copy = this.#saved.add(pair, { revision, createRevision, version, lease });
+    this.#savedOrder.add(copy, pair);
     this.#handles.reserve(copy + 1);
     this.#handles.set(copy, stored.handle);
   }
