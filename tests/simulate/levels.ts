@@ -11,6 +11,8 @@ import { drawRetriesProfile } from './retries/draw.js';
 import { retriesCoverage, simulateRetries } from './retries/simulation.js';
 import { constraintsCoverage, drawRowsProfile, rowsCoverage } from './rows/node.js';
 import { drawTablesProfile, tablesCoverage } from './tables/node.js';
+import { drawTasksProfile } from './tasks/draw.js';
+import { simulateTasks, tasksCoverage } from './tasks/simulation.js';
 import { drawVersionsProfile, versionsCoverage } from './versions/node.js';
 
 const deployment = (fixed: Choices): Level => ({
@@ -31,6 +33,7 @@ export const levels: Levels = {
     coverage: carelessCoverage,
   },
   retries: { simulate: simulateRetries, drawProfile: drawRetriesProfile, coverage: retriesCoverage },
+  tasks: { simulate: simulateTasks, drawProfile: drawTasksProfile, coverage: tasksCoverage },
   membership: deployment({}),
   recovery: deployment({ family: 'outages' }),
   downtime: deployment({ family: 'downtime' }),

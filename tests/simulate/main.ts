@@ -7,7 +7,7 @@ import { integerFlag } from './flags.js';
 import { levels } from './levels.js';
 
 const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|
-                       node-careless|membership-careless|downtime|operator|retries]
+                       node-careless|membership-careless|downtime|operator|retries|tasks]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
               [--log] [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
@@ -21,6 +21,7 @@ rows logs rows on members whose code differs, and switches to and from replicate
 The two -careless levels generate handwritten state machines that await in random places and share their buffers.
 downtime stops whole clusters and steps their wall clocks, while keys and leases expire.
 retries checks that propose and proposeMany apply each command once, through the session of the node.
+tasks runs the queue and the workers of @raft/tasks through crashes, deploys and a restore.
 operator follows the manual's membership procedures, with ordinary slips, on the real connection layer.`;
 
 function parse() {

@@ -48,18 +48,7 @@ export async function simulateRetries(options: RunOptions): Promise<RunResult> {
   const world = new World(profile, rng.fork(), trace);
   world.note(() => `profile ${JSON.stringify({ ...profile, faults: undefined })}`);
   await runUntil(world, play(world, rng.fork(), options));
-  if (world.violation !== undefined) world.note(() => `FAILED: ${world.violation!.message}`);
-  return {
-    seed: options.seed,
-    hash: trace.hash,
-    failure: world.violation,
-    counts: world.coverage.counts,
-    virtualMs: world.agenda.now,
-    steps: world.agenda.steps,
-    operations: world.callers.calls.length,
-    plannedFaults: profile.faults.length,
-    log: trace.lines ?? [],
-  };
+  return world.result(options.seed, world.callers.calls.length, profile.faults.length);
 }
 
 async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise<void> {

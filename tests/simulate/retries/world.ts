@@ -1,10 +1,8 @@
 import { Network } from '../../../packages/testkit/src/simulator/node/cluster/network.js';
-import { Coverage } from '../../../packages/testkit/src/simulator/node/coverage.js';
-import { EventQueue } from '../../../packages/testkit/src/simulator/shared/event-queue.js';
 import type { FaultScene } from '../../../packages/testkit/src/simulator/shared/faults.js';
 import type { Range, Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import type { Trace } from '../../../packages/testkit/src/simulator/shared/trace.js';
-import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import { BaseWorld } from '../base-world.js';
 import { Callers } from './callers.js';
 import type { RetriesProfile } from './draw.js';
 import { Journal } from './journal.js';
@@ -12,18 +10,12 @@ import { LogRecord } from './log.js';
 import { Member } from './member.js';
 import type { Instance } from './member.js';
 
-const POLL_MS = 50;
-const MAX_WAIT_MS = 60_000;
-
-/** The members, network and callers of one run, with its clock, log and counters. */
-export class World implements FaultScene<Member> {
-  readonly agenda: EventQueue = new EventQueue();
-  readonly coverage: Coverage = new Coverage([]);
+/** The members, network and callers of one run. */
+export class World extends BaseWorld implements FaultScene<Member> {
   readonly journal: Journal = new Journal();
   readonly log: LogRecord = new LogRecord();
   readonly profile: RetriesProfile;
   readonly electionTimeoutMs: Range;
-  readonly trace: Trace;
   readonly network: Network;
   readonly members: readonly Member[];
   readonly callers: Callers;
@@ -31,12 +23,11 @@ export class World implements FaultScene<Member> {
   version = 1;
   /** Whether the faults have ended. */
   isCalm = false;
-  violation: Error | undefined;
 
   constructor(profile: RetriesProfile, rng: Rng, trace: Trace) {
+    super(trace);
     this.profile = profile;
     this.electionTimeoutMs = profile.node.electionTimeoutMs;
-    this.trace = trace;
     this.members = profile.ids.map((id) => new Member(id, this, rng.fork()));
     this.callers = new Callers(this, rng.fork());
     this.network = new Network(profile.network, this.agenda, rng.fork(), this.coverage.counts, {
@@ -66,35 +57,5 @@ export class World implements FaultScene<Member> {
   stopped(instance: Instance): void {
     this.count('cleanStops');
     if (this.callers.isWaitingOn(instance)) this.violated(`${instance.node.id} has stopped with a pending call`);
-  }
-
-  count(name: string): void {
-    const counts: Record<string, number> = this.coverage.counts;
-    counts[name] = (counts[name] ?? 0) + 1;
-  }
-
-  note(text: () => string): void {
-    this.trace.note(this.agenda.now, text);
-  }
-
-  violated(error: unknown): void {
-    this.violation ??= error instanceof Error ? error : new Error(String(error));
-  }
-
-  after(delayMs: number, task: () => void): void {
-    this.agenda.after(delayMs, task);
-  }
-
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.after(ms, resolve));
-  }
-
-  /** Polls until `obstacle` returns undefined, and fails the run with the last obstacle if that takes too long. */
-  async waitFor(obstacle: () => string | undefined): Promise<void> {
-    const deadline = this.agenda.now + MAX_WAIT_MS;
-    for (let reason = obstacle(); reason !== undefined; reason = obstacle()) {
-      must(this.agenda.now < deadline, () => `${MAX_WAIT_MS} ms after the faults, ${reason}`);
-      await this.sleep(POLL_MS);
-    }
   }
 }
