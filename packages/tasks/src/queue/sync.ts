@@ -39,7 +39,7 @@ export interface Sync {
 export type Claimed = readonly [id: string, kind: string, attempt: number, isSuspect: boolean, payload?: unknown];
 
 export interface Synced {
-  /** For the tasks of `renew`, or as many of them as fit in one entry. */
+  /** For the tasks of `renew`, or as many of them as fit in one entry. The success of an earlier attempt also cancels one. */
   readonly renewed: readonly ('held' | 'canceled' | 'lost')[];
   readonly claimed: readonly Claimed[];
   readonly hasMore: boolean;
@@ -59,7 +59,7 @@ export function sync(db: Db, known: Known, { kinds, leaseMs, release, renew = []
   for (const { claim, id, isAlone } of renew) {
     if (budget.isSpent) break;
     const row = db.tasks.get(id);
-    renewed.push(row?.claim !== claim ? 'lost' : row.isCanceled ? 'canceled' : 'held');
+    renewed.push(row?.claim !== claim ? 'lost' : row.isCanceled || row.success ? 'canceled' : 'held');
     if (row?.claim === claim) budget.spend(Object.assign(row, { leaseEndsAt }, isAlone && { isAlone }));
   }
   if (take === undefined) return { renewed, claimed: [], hasMore: false };
