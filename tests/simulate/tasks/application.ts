@@ -1,7 +1,7 @@
 import { contextOf, defineTables, table } from '@raft/core';
 import type { Database } from '@raft/core';
 import { defineTasks, task } from '@raft/tasks';
-import type { FollowUps, TaskRow, Tasks } from '@raft/tasks';
+import type { FollowUps, Sync, Synced, TaskRow, Tasks } from '@raft/tasks';
 
 /** Release 2 adds the kind `charge`, release 3 fixes the follow-ups, and release 4 is a new version. */
 export const FIRST_OF_VERSION_2 = 4;
@@ -41,9 +41,6 @@ export interface Job {
 export type Receipt = { readonly claim: number };
 
 type Definition = ReturnType<typeof definitionOf>;
-type Commands = ReturnType<Tasks<typeof kinds>['queue']>['commands'];
-export type Sync = Parameters<Commands['syncTasks']>[1];
-export type Synced = ReturnType<Commands['syncTasks']>;
 
 /** Something that a command or an alarm has done on a leader. It may never commit. */
 export type Event =

@@ -68,7 +68,7 @@ export function drawTasksProfile(rng: Rng, nodes: number | undefined): TasksProf
     leaseMs: rng.pick([600, 1200]),
     callTimeoutMs: rng.pick([200, 1000, 5000]),
     lostCallShare: rng.pick([0, 0.03, 0.15]),
-    releases: rng.pick([[3], [3, 4], [2, 3], [1, 2, 3], [2, 1, 3], [1, 2, 3, 4]]),
+    releases: rng.pick([[3], [3, 4], [1, 2, 3], [2, 1, 3], [2, 1, 3], [1, 2, 3, 4]]),
     behaviors: [...rng.some(troubles, 0.6), ...Array<Behavior>(rng.pick([3, 12])).fill('succeeds')],
     harmful: rng.some<Behavior>(['poison', 'poison', 'freezes', 'freezes'], 0.2),
     keys: rng.pick([2, 6]),

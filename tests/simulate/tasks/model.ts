@@ -1,6 +1,7 @@
+import type { Sync, Synced } from '@raft/tasks';
 import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 import { ATTEMPTS } from './application.js';
-import type { Job, Sync, Synced } from './application.js';
+import type { Job } from './application.js';
 import { SECRET } from './worker.js';
 import type { Run } from './worker.js';
 import type { Recorded } from './world.js';
@@ -79,14 +80,14 @@ export class Model {
       const task: Task = { id, job, state: 'open', updatedAt: at, dueAt, predecessors: new Set(), leases: new Map() };
       this.tasks.set(id, task);
       this.#byName.set(job.name, task);
-      return this.#schedule(task, dueAt, now);
+      return this.#schedule(task, dueAt);
     }
     this.#count('enqueuesDeduplicated');
     twin.updatedAt = at;
     if (dueAt >= twin.dueAt) return;
     this.#count('twinsMovedEarlier');
     // If the clock has gone back, the twin may or may not be due already, so its position is unknown.
-    if (twin.dueAt > this.#latest) return this.#schedule(twin, dueAt, now);
+    if (twin.dueAt > this.#latest) return this.#schedule(twin, dueAt);
     this.#unorder(twin);
     twin.dueAt = Number.NaN;
   }
@@ -97,15 +98,14 @@ export class Model {
   }
 
   /** Orders the task among those with its serial key, as far as the rules do. */
-  #schedule(task: Task, dueAt: number, now: number): void {
+  #schedule(task: Task, dueAt: number): void {
     this.#unorder(task);
     task.dueAt = dueAt;
     if (task.job.serialKey === undefined) return;
     for (const other of this.#open()) {
       if (other === task || other.job.serialKey !== task.job.serialKey) continue;
-      const wasDue = other.job.delayMs === undefined;
-      if (wasDue || other.dueAt <= dueAt) task.predecessors.add(other);
-      else if (other.dueAt > Math.max(this.#latest, now)) other.predecessors.add(task);
+      if (other.job.delayMs === undefined || other.dueAt <= dueAt) task.predecessors.add(other);
+      else if (other.dueAt > this.#latest) other.predecessors.add(task);
     }
   }
 
@@ -124,7 +124,7 @@ export class Model {
     if (task.state !== 'dead') return;
     this.#count('redrives');
     Object.assign(task, { state: 'open', hasTurn: false });
-    this.#schedule(task, now, now);
+    this.#schedule(task, now);
   }
 
   #done(task: Task, claim: number | undefined): void {

@@ -104,10 +104,12 @@ async function deploy(world: World, rng: Rng): Promise<void> {
   const { releases, stormMs } = world.profile;
   const stepMs = stormMs / releases.length;
   for (const release of releases.slice(1)) {
-    await world.sleep(stepMs / 2);
+    await world.sleep(0.75 * stepMs);
+    // A rollback spares the remote workers, so they report the new kind to a leader that lacks it.
+    const hosts = release < world.release ? world.members : world.hosts;
     world.release = release;
-    for (const host of rng.shuffled(world.hosts)) {
-      await world.sleep(rng.between(0, stepMs / world.hosts.length));
+    for (const host of rng.shuffled(hosts)) {
+      await world.sleep(rng.between(0, stepMs / 2 / hosts.length));
       if (host.instance === undefined || host.instance.release === world.release) continue;
       if (rng.chance(0.7)) host.drain();
       else host.replace(host.instance);

@@ -1,12 +1,12 @@
 import { UnknownOutcomeError } from '@raft/core';
 import { TaskError } from '@raft/tasks';
-import type { TaskContext, Worker as RealWorker } from '@raft/tasks';
+import type { Sync, Synced, TaskContext, Worker as RealWorker } from '@raft/tasks';
 import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { digest } from '../../../packages/testkit/src/simulator/shared/trace.js';
 import { messageOf } from '../../../packages/testkit/src/simulator/shared/violation.js';
 import { ATTEMPTS, forKinds, tasksOf, TIMEOUT_MS } from './application.js';
-import type { Job, Receipt, Sync, Synced } from './application.js';
+import type { Job, Receipt } from './application.js';
 import type { App, Host, Instance } from './hosts.js';
 import type { World } from './world.js';
 
@@ -105,7 +105,7 @@ export class Worker {
     this.#checkOverlaps(run);
     world.runs.push(run);
     world.trace.fact(startedAt * 1000, digest(id));
-    world.count(this.#host.id.startsWith('c') ? 'runsOnClients' : 'runsOnNodes');
+    world.count(world.profile.ids.includes(this.#host.id) ? 'runsOnNodes' : 'runsOnClients');
     const timeoutAt = process.now() + TIMEOUT_MS;
     signal.addEventListener('abort', () => {
       if (!run.isActive) return;
@@ -127,7 +127,7 @@ export class Worker {
     }
   }
 
-  /** Takes some time, during which a third of the handlers ignore their signal. */
+  /** Takes some time, during which half of the handlers ignore their signal. */
   async #work({ job }: Run, signal: AbortSignal): Promise<void> {
     const [world, rng, instance] = [this.#world, this.#rng, this.#instance];
     const { promise, reject, resolve } = Promise.withResolvers<void>();
@@ -140,7 +140,7 @@ export class Worker {
       world.after(0, () => instance.process.pause());
       world.after(rng.between(1, 3) * world.profile.leaseMs, () => instance.process.resume());
     }
-    if (rng.chance(2 / 3)) signal.addEventListener('abort', () => reject(signal.reason as Error));
+    if (rng.chance(0.5)) signal.addEventListener('abort', () => reject(signal.reason as Error));
     const ms = rng.between(0, job.behavior === 'slow' ? 0.9 * TIMEOUT_MS : 150);
     if (job.behavior !== 'hangs' || this.#runsOf(job) > 1) void instance.process.sleep(ms).then(resolve);
     return promise;
