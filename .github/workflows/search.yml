@@ -16,7 +16,7 @@ jobs:
         arguments:
           - --level core --level node --level recovery --level operator --demand-coverage
           - --level node-versions --level node-tables --level rows --level membership-versions --demand-coverage
-          - --level node-careless --level membership-careless --level downtime --level retries --demand-coverage
+          - --level node-careless --level membership-careless --level downtime --level retries --level tasks --demand-coverage
           - --level membership --level directory --level scratch --level memory --level checkpoints
           # These tests run on the real clock, so they need spare cores.
           - --level tests --level archive --workers 2

@@ -40,8 +40,6 @@ export interface Job {
 /** Names the claim whose handler has returned it. */
 export type Receipt = { readonly claim: number };
 
-type Definition = ReturnType<typeof definitionOf>;
-
 /** Something that a command or an alarm has done on a leader. It may never commit. */
 export type Event =
   | { readonly type: 'enqueue'; readonly id: string; readonly job: Job }
@@ -147,7 +145,7 @@ function definitionOf(release: number, recorder: Recorder, version: object) {
   });
 }
 
-export function applicationOf(release: number, recorder: Recorder): Definition {
+export function applicationOf(release: number, recorder: Recorder): ReturnType<typeof definitionOf> {
   if (release < FIRST_OF_VERSION_2) return definitionOf(release, recorder, {});
   const previous = applicationOf(FIRST_OF_VERSION_2 - 1, recorder);
   const migrate = (row: TaskRow): TaskRow => (recorder.count('tasksMigrated'), row);

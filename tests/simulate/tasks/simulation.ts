@@ -13,6 +13,7 @@ import { checkHistories } from './checks.js';
 import type { Contents } from './checks.js';
 import { drawTasksProfile } from './draw.js';
 import { clusterFaults, taskFaults } from './faults.js';
+import type { Member } from './hosts.js';
 import { Workload } from './workload.js';
 import { World } from './world.js';
 
@@ -95,8 +96,7 @@ async function play(world: World, rng: Rng, { onlyFaults }: RunOptions): Promise
   schedule.endAll();
   world.network.heal();
   for (const host of hosts) host.restart();
-  const contents = await drain(world);
-  checkHistories(world, contents);
+  checkHistories(world, await drain(world));
 }
 
 /** Restarts the hosts with each later release in turn. A host that is down gets it at its next start. */
@@ -120,7 +120,7 @@ async function deploy(world: World, rng: Rng): Promise<void> {
 /** Waits until only dead tasks remain, and the workers have stopped calling. Returns the final state. */
 async function drain(world: World): Promise<Contents> {
   const deadline = world.agenda.now + MAX_DRAIN_MS;
-  // A call that was made during the faults can commit until it times out.
+  // A late request can still arrive for one lease.
   await world.sleep(world.profile.leaseMs);
   for (;;) {
     const [calls, before] = [world.calls, await read(world)];
@@ -134,7 +134,7 @@ async function drain(world: World): Promise<Contents> {
 
 /** A member that a poison task kills never responds. */
 function read({ members, agenda }: World): Promise<(Contents | undefined)[]> {
-  const readOne = async (node: (typeof members)[number]['node']): Promise<Contents | undefined> =>
+  const readOne = async (node: Member['node']): Promise<Contents | undefined> =>
     new Promise((resolve) => {
       agenda.after(500, () => resolve(undefined));
       node?.read(['contents']).then(resolve, () => resolve(undefined));

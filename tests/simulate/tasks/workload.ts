@@ -23,9 +23,10 @@ export class Workload {
     for (const behavior of harmful) world.after(rng.between(1000, stormMs / 2), () => this.#enqueue(behavior));
     while (world.agenda.now < stormMs) {
       const lastRun = (): string | undefined => rng.pick(world.runs.slice(-3))?.id;
-      const failed = world.runs.filter(({ failure, job }) => failure !== undefined && job.behavior !== 'poison');
-      if (rng.chance(0.1)) this.#change('cancel', rng.chance(0.5) ? lastRun() : rng.pick(this.#ids.slice(-5)));
-      else if (rng.chance(0.1)) this.#change('redrive', rng.pick(failed.slice(-8))?.id);
+      const failed = world.runs.filter(({ failure }) => failure !== undefined);
+      const dice = rng.random();
+      if (dice < 0.1) this.#change('cancel', rng.chance(0.5) ? lastRun() : rng.pick(this.#ids.slice(-5)));
+      else if (dice < 0.2) this.#change('redrive', rng.pick(failed.slice(-8))?.id);
       else for (let count = rng.pick([1, 1, 1, 4]); count > 0; count--) this.#enqueue(rng.pick(behaviors));
       await world.sleep(rng.between(0, 2 * gapMs));
     }

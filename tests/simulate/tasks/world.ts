@@ -88,6 +88,6 @@ export class World extends BaseWorld implements FaultScene<Member>, Recorder {
   history(head: number): number[] {
     const numbers: number[] = [];
     for (let number = head; number !== 0; number = this.event(number).previous) numbers.push(number);
-    return numbers.reverse();
+    return numbers.toReversed();
   }
 }
