@@ -41,9 +41,13 @@ test('orders are charged through a flaky service and a killed worker, and an ope
     { RAFT_PEERS: withPorts('127.0.0.1:7021'), RAFT_TRANSPORT: 'tcp', RAFT_TIMEOUT: '1m' },
   );
   await Promise.all(['1', '2', '3'].map((id) => start(`node server.ts ${id}`).says(/leader/)));
-  const place = (cents: number) => type(`raft-client call place o-${cents} ${cents} --types string,bigint`);
-  const untilState = (order: string, state: string) =>
-    expect.poll(() => type(`raft-client query state ${order}`), { interval: 300 }).toContain(state);
+  const lines = blocksOf(page)
+    .find(({ language }) => language === 'sh')!
+    .text.replaceAll('npx ', '');
+  const [order = '', stats = '', rows = '', retry = ''] = lines.trim().split('\n');
+  const place = (cents: number) => type(order.replace('o-1 1999', `o-${cents} ${cents}`));
+  const untilState = (id: string, state: string) =>
+    expect.poll(() => type(`raft-client query state ${id}`), { interval: 300 }).toContain(state);
 
   await place(2);
   const doomed = start('node doomed.ts');
@@ -54,10 +58,6 @@ test('orders are charged through a flaky service and a killed worker, and an ope
   await untilState('o-3', 'failed: card declined');
   for (const cents of [1, 2]) await untilState(`o-${cents}`, `paid, r-${cents}`);
 
-  const lines = blocksOf(page)
-    .find(({ language }) => language === 'sh')!
-    .text.replaceAll('npx ', '');
-  const [stats = '', rows = '', retry = ''] = lines.trim().split('\n');
   expect(await type(stats)).toBe('{ charge: { dead: 1 } }\n');
   expect(await type(rows)).toContain(keys[3]![0]);
   expect(await type(retry)).toBe('{ changed: 1, remaining: 0 }\n');

@@ -21,10 +21,11 @@ export class TaskError extends Error {
   override readonly name = 'TaskError';
   readonly retry: false | number | undefined;
 
-  /** With `retry: false`, the task is dead immediately. A finite `retryInMs` replaces the backoff and uses no attempt, as for HTTP 429. */
+  /** With `retry: false`, the task is dead immediately. A positive `retryInMs` replaces the backoff and uses no attempt, as for HTTP 429. */
   constructor(message: string, options: ErrorOptions & { readonly retry?: boolean; readonly retryInMs?: number } = {}) {
     super(message, options);
-    const waitMs = Number.isFinite(options.retryInMs) ? Math.max(0, options.retryInMs!) : undefined;
+    // A missing header gives 0 or NaN.
+    const waitMs = Number.isFinite(options.retryInMs) && options.retryInMs! > 0 ? options.retryInMs : undefined;
     this.retry = options.retry === false ? false : waitMs;
   }
 }
@@ -32,9 +33,9 @@ export class TaskError extends Error {
 export const codeOf = (error: unknown): unknown => (error as { code?: unknown } | undefined)?.code;
 const isVersionError = (error: unknown): boolean =>
   codeOf(error) === 'RAFT_COMMAND_VERSION' || codeOf((error as Error | undefined)?.cause) === 'RAFT_COMMAND_VERSION';
-/** Whether the contents of a call may have caused its failure. */
+/** Whether the contents of a call may have caused its failure. A getter or a codec throws its own error. */
 export const isRefusal = (error: unknown): boolean =>
-  codeOf(error) === 'RAFT_COMMAND_REJECTED' || codeOf(error) === 'RAFT_INVALID_ARGUMENT' || isVersionError(error);
+  !/^RAFT_(?!COMMAND_REJECTED|COMMAND_VERSION|INVALID_ARGUMENT)/.test(String(codeOf(error)));
 
 /** 48 random bits. */
 export const newClaim = (): number => Number.parseInt(crypto.randomUUID().slice(-12), 16);

@@ -84,7 +84,10 @@ export function defineTasks<Of extends Kinds>(kinds: Of): Tasks<Of> {
 const isFunction = (value: unknown): boolean => typeof value === 'function';
 
 function withTasks(db: unknown): Db {
-  check((db as Partial<Db> | undefined)?.taskKeys !== undefined, 'db must be that of a definition with queue.tables');
+  check(
+    (db as Partial<Db> | undefined)?.taskKeys !== undefined,
+    'db lacks the queue: pass queue.tables to defineTables',
+  );
   return db as Db;
 }
 

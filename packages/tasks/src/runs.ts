@@ -28,7 +28,7 @@ export interface Run {
 /** Runs the handlers of one worker, and collects their outcomes. */
 export class Runs {
   readonly held: Set<Run> = new Set();
-  /** Oldest lease first. An aborted run is not renewed, so a handler that ignores its signal cannot keep its task forever. */
+  /** Oldest lease first. */
   readonly renewable: Set<Run> = new Set();
   readonly finished: { readonly kind: string; readonly report: Report }[] = [];
   readonly #host: Host;
@@ -51,7 +51,7 @@ export class Runs {
   async start(run: Run, handler: Handler, timeoutMs: number): Promise<void> {
     const { attempt, controller, id, kind, payload } = run;
     const now = this.#host.clock.now();
-    if (!this.held.has(run) || now >= this.#trustedUntil(run)) return this.#end(run, {});
+    if (!this.held.has(run) || now >= this.#trustedUntil(run)) return this.lose(run);
     run.timeoutAt = now + timeoutMs;
     this.#watch(run);
     try {
@@ -70,22 +70,28 @@ export class Runs {
     }
   }
 
-  abort(run: Run, reason: TaskError, outcome: Outcome = {}): void {
-    if (!this.renewable.delete(run)) return;
-    run.aborted = outcome;
+  /** The lease is still renewed, because the handler of a canceled task may succeed. */
+  cancel(run: Run, reason: TaskError, outcome: Outcome = {}): void {
+    run.aborted ??= outcome;
     run.controller.abort(reason);
-    if (run.timeoutAt === undefined) this.#end(run, outcome);
+    if (run.timeoutAt === undefined) this.#end(run, run.aborted);
   }
 
-  /** Frees the slot even if the handler goes on. The report tells the cluster that the task has not killed this worker. */
+  /** The lease runs out, so a handler that ignores its signal cannot keep its task forever. */
+  abort(run: Run, reason: TaskError, outcome?: Outcome): void {
+    this.renewable.delete(run);
+    this.cancel(run, reason, outcome);
+  }
+
+  /** Frees the slot even if the handler keeps running. The report tells the cluster that the task has not killed this worker. */
   lose(run: Run): void {
-    if (this.renewable.has(run)) this.#abortWithError(run, 'the worker has lost its lease', false);
+    if (this.renewable.has(run)) this.#fail(run, 'the worker has lost its lease', { hasLapsed: true });
     this.#end(run, run.aborted ?? {});
   }
 
-  #abortWithError(run: Run, message: string, usesAttempt: boolean): void {
+  #fail(run: Run, message: string, outcome?: Outcome): void {
     const error = new TaskError(message);
-    this.abort(run, error, usesAttempt ? failureOf(error) : {});
+    this.abort(run, error, { error: message, ...outcome });
     this.#host.onError(error, { id: run.id, kind: run.kind });
   }
 
@@ -95,10 +101,9 @@ export class Runs {
 
   #watch(run: Run): void {
     const { clock } = this.#host;
-    const timeoutAt = run.aborted === undefined ? run.timeoutAt! : Infinity;
+    const timeoutAt = this.renewable.has(run) ? run.timeoutAt! : Infinity;
     run.timer = clock.setTimer(Math.min(this.#trustedUntil(run), timeoutAt), () => {
-      if (run.aborted === undefined && clock.now() >= timeoutAt)
-        this.#abortWithError(run, 'the attempt timed out', true);
+      if (this.renewable.has(run) && clock.now() >= timeoutAt) this.#fail(run, 'the attempt timed out');
       if (clock.now() >= this.#trustedUntil(run)) this.lose(run);
       else this.#watch(run);
     });

@@ -9,7 +9,7 @@ import type { App, Worker, WorkOptions } from './worker.js';
 
 type PayloadOf<Of extends Kinds[string]> = NonNullable<Of['types']>['payload'];
 type ResultOf<Of extends Kinds[string]> = NonNullable<Of['types']>['result'];
-/** The table's type has the payloads, so the compiler compares them with those of the previous version. */
+/** The table's type has the payloads, so the compiler compares them with the previous version's payloads. */
 type RowOf<Of extends Kinds> = { [Kind in keyof Of]: TaskRow<Kind, PayloadOf<Of[Kind]>> }[keyof Of];
 type HasTasks = { readonly tasks: object };
 /** Puts the compiler's error on a short argument, because the types of `db` and `app` fill a screen. */
@@ -63,7 +63,7 @@ export interface Queue<All> {
 
 /** The result of {@link defineTasks}. */
 export interface Tasks<Of extends Kinds> {
-  /** Adds `tasks` and `taskKeys` to your tables, and connects the follow-ups, which can use all tables. */
+  /** Adds `tasks` and `taskKeys` to your tables, and connects the follow-ups, which can use all tables. Never write to the two added tables directly. */
   queue<Own extends Tables>(
     tables: Own,
     followUps?: NoInfer<FollowUps<Of, Database<Own & QueueTables<RowOf<Of>>>>>,

@@ -99,7 +99,7 @@ export function work(app: App, known: Kinds, handlers: Record<string, Handler>, 
       const run = renewing[at]!;
       if (status === 'lost') return runs.lose(run);
       runs.renew(run, leasedAt);
-      if (status === 'canceled') runs.abort(run, new TaskError('the task was canceled, or has succeeded'));
+      if (status === 'canceled') runs.cancel(run, new TaskError('the task was canceled, or has succeeded'));
       else if (isAlone) start(run);
     });
     if (take === undefined) return;

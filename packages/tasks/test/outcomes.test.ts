@@ -25,7 +25,7 @@ describe('a failed attempt', () => {
     expect([await stats(), await ended()]).toEqual([{ dead: 1 }, ['dead a']]);
   });
 
-  it('uses no attempt with retryInMs, and falls back to the backoff if that is NaN', async () => {
+  it.each([Number.NaN, 0, -1])('uses no attempt with retryInMs, unless that is %d', async (retryInMs) => {
     const { add, app, run, stats } = startQueue({ options: { attempts: 1 } });
     await add('a');
     for (const _ of range(3)) {
@@ -34,7 +34,7 @@ describe('a failed attempt', () => {
       expect(await stats()).toEqual({ retrying: 1 });
       await app.advance(1);
     }
-    await run(() => fail(new TaskError('429', { retryInMs: Number.NaN })));
+    await run(() => fail(new TaskError('429', { retryInMs })));
     expect(await stats()).toEqual({ dead: 1 });
   });
 
@@ -119,6 +119,7 @@ describe('a follow-up', () => {
 describe.each([
   ['a class instance', new Receipt(), true],
   ['too large', { text: 'x'.repeat(5 * 2 ** 20) }, true],
+  ['an object with a getter that throws', Object.defineProperty({}, 'id', { get: fail, enumerable: true }), true],
   ['NaN', Number.NaN, false],
 ])('a result that is %s', (_name, result, isObject) => {
   it('is not needed without done', async () => {
@@ -173,6 +174,15 @@ describe('a report', () => {
     expect([await ended(), await claim()]).toMatchObject([['done a'], [{ payload: 'b' }]]);
   });
 
+  it('of a success counts after the last attempt, so that no operator repeats the work', async () => {
+    const { add, app, claim, ended, sync } = startQueue({ options: { attempts: 1 } });
+    await add('a', { serialKey: 'k' });
+    const [held] = await claim();
+    await sync({ reports: [{ ...held, error: 'the attempt timed out' }] });
+    for (const _ of range(2)) await sync({ reports: [{ ...held, success: {} }] });
+    expect([await ended(), await app.read(['stored'])]).toEqual([['dead a', 'done a'], []]);
+  });
+
   it('of a failure counts after the lease, so that a handler that blocks its worker runs out of attempts', async () => {
     const { add, app, claim, ended, sync } = startQueue({ options: { attempts: 2 } });
     await add('a');
@@ -224,7 +234,8 @@ describe('an operator', () => {
 
   it.each<[Any, string]>([
     [['retryTasks', 'jbo'], 'there is no task or kind "jbo"'],
-    [['cancelTasks', 'job', 'done'], 'invalid state done'],
+    [['retryTasks'], 'the kind or the id of a task'],
+    [['cancelTasks', 'job', 'done'], 'invalid state done: expected delayed, blocked'],
     [['cancelTasks', 'job', 'running'], 'cancel a running task by its id'],
   ])('gets an error for %j', async (call, message) => {
     await expect(startQueue().app.propose(call)).rejects.toThrow(message);

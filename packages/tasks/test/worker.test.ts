@@ -98,10 +98,10 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
   it('aborts a canceled task, and runs done only if the handler still succeeds', async () => {
     const { add, clock, done, ended, leader, sleep, stats, work } = await startCluster(via);
     const ids = await add(['obeys', 'ignores']);
-    work((payload, { signal }) => sleep(6000, payload === 'obeys' ? signal : undefined));
+    work((payload, { signal }) => sleep(3 * LEASE, payload === 'obeys' ? signal : undefined));
     await clock.advance(100);
     for (const id of ids) expect(await done(leader.propose(['cancel', id]))).toBe(false);
-    await clock.advance(2 * LEASE);
+    await clock.advance(3 * LEASE);
     expect([await ended(), await stats()]).toEqual([['done ignores'], undefined]);
   });
 
@@ -181,6 +181,14 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
     expect([(await ended()).length, starts, worker.errors]).toEqual([20, 20, []]);
   });
 
+  it('is not stopped by a result whose getter throws', async () => {
+    const { add, clock, stats, work } = await startCluster(via, { followUps: {} });
+    await add([1, 2]);
+    work(() => Object.defineProperty({}, 'id', { get: fail, enumerable: true }), { concurrency: 1 });
+    await clock.advance(1000);
+    expect(await stats()).toBeUndefined();
+  });
+
   it('counts the success of a handler that outlives its lease', async () => {
     const { add, clock, ended, sleep, work } = await startCluster(via);
     await add(['a']);
@@ -201,14 +209,50 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
     it('does not count those that it reports', async () => {
       const { add, clock, sleep, stats, work } = await startCluster(via);
       await add(range(10));
-      const worker = work((_payload, { signal }) => sleep(1e6, signal), { leaseMs });
-      for (const _ of range(8)) {
-        await clock.advance(500);
+      let running = 0;
+      const worker = work((_payload, { signal }) => (running++, sleep(1e6, signal).finally(() => running--)), {
+        leaseMs,
+      });
+      for (const _ of range(4)) {
+        await clock.until(() => running === 10, 'all tasks run together', 200_000);
         expect(await stats()).toEqual({ running: 10 });
         worker.link = 'cut';
         await clock.advance(2 * leaseMs);
         worker.link = 'up';
       }
+    });
+
+    it('backs off from a handler that blocks for longer than its lease, so that its neighbor ends', async () => {
+      const { add, clock, ended, row, sleep, work } = await startCluster(via, { options: { attempts: 1 } });
+      const [, id] = await add(['neighbor', 'blocker']);
+      let blocks = 0;
+      // The handler stalls only its worker: the timers are late, and no call is sent.
+      let blockedUntil = 0;
+      const later = (task: () => void) => () =>
+        clock.now() < blockedUntil ? void clock.setTimer(blockedUntil, task) : task();
+      const own = {
+        now: () => clock.now(),
+        defer: (task: () => void) => clock.defer(later(task)),
+        setTimer: (at: number, task: () => void) => clock.setTimer(at, later(task)),
+      };
+      const handler: AnyHandler = (payload, { signal }) => {
+        if (payload === 'blocker') [blocks, blockedUntil] = [blocks + 1, clock.now() + 1.5 * leaseMs];
+        return sleep(2 * leaseMs, signal);
+      };
+      work(handler, { leaseMs, clock: own });
+      await clock.advance(200_000);
+      expect([await ended(), blocks < 12]).toEqual([['done neighbor'], true]);
+      expect(await row(id)).toMatchObject({ error: expect.stringContaining('lease'), lapses: expect.any(Number) });
+    });
+
+    it('reports a lease that is shorter than a call', async () => {
+      const { add, clock, work } = await startCluster(via);
+      await add(['a']);
+      // This clock gains a millisecond at each reading.
+      let drift = 0;
+      const worker = work(() => {}, { leaseMs: 1, clock: { ...clock, now: () => clock.now() + drift++ } });
+      await clock.advance(3000);
+      expect([worker.errors[0].message, worker.calls < 20]).toEqual(['the worker has lost its lease', true]);
     });
 
     it('runs suspects alone, so that only the poison tasks die, each after seven crashes', async () => {
@@ -233,7 +277,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       expect(crashes).toBeGreaterThanOrEqual(17);
     });
 
-    it('makes space for a suspect although it is never idle, and then goes on with other tasks', async () => {
+    it('makes space for a suspect although it is never idle, and then runs other tasks again', async () => {
       const { add, clock, sleep, work } = await startCluster(via);
       await add(['suspect', 'suspect'], {}, 'other');
       for (const _ of range(2)) {

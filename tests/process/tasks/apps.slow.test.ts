@@ -105,7 +105,7 @@ describe.each<[string, (stack: AsyncDisposableStack) => Promise<unknown>]>([
     await using _ = work('cancel', handler, { leaseMs: 8000 });
     await untilStats('cancel', { running: 1 });
     await app.propose(['cancel', id], patient);
-    await vi.waitFor(() => expect(reasons).toContain('the task was canceled'));
+    await vi.waitFor(() => expect(reasons).toContain('the task was canceled, or has succeeded'));
     await vi.waitFor(async () => expect(await statsOf('cancel')).toBeUndefined());
   });
 
@@ -156,7 +156,7 @@ describe.each<[string, (stack: AsyncDisposableStack) => Promise<unknown>]>([
 
   it.concurrent('counts lost leases, and makes a task dead only after five while it runs alone', async () => {
     await add('poison', ['poison']);
-    // These calls are those of workers that die when the handler starts.
+    // These calls imitate workers that die when the handler starts.
     for (let claim = 1; claim <= 7; claim++) {
       const state = claim <= 2 ? 'ready' : 'suspect';
       await vi.waitFor(async () => expect(await statsOf('poison')).toMatchObject({ [state]: 1 }));

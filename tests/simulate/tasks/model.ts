@@ -163,12 +163,16 @@ export class Model {
     for (const { claim, id, success } of reports) {
       this.reported.add(`${id} ${claim}`);
       const task = this.tasks.get(id);
+      if (success !== undefined && task?.state === 'dead') {
+        this.#count('successesAfterDeath');
+        Object.assign(task, { state: 'open', hasTurn: false });
+      }
+      // A canceled task is deleted when its lease expires.
+      if (success !== undefined && task?.state === 'open' && task.wasClaimed && !task.isCanceled)
+        task.isSuccessAccepted = true;
       if (task?.state !== 'open' || !task.hasTurn) continue;
       const lease = task.leases.get(claim);
       if (lease !== undefined && claim !== [...task.leases.keys()].at(-1)) this.#count('reportsAfterNextClaim');
-      // A canceled task is deleted when its lease expires, and a dying one no longer accepts reports.
-      if (success !== undefined && !task.isCanceled && this.#causeOfDeath(task) === undefined)
-        task.isSuccessAccepted = true;
       if (lease === undefined || this.#causeOfDeath(task) === 'deadByCrashes') continue;
       Object.assign(lease, { isReported: true, failure: this.#runs.get(`${id} ${claim}`)?.failure });
     }

@@ -4,7 +4,7 @@ import { contextOf, defineTables, table } from '../../src/index.js';
 
 const describeCall = (db: object, value: unknown) => {
   const context = contextOf(db);
-  return [context.now, `${context.maxEntryBytes}`, context.sizeOf(value)];
+  return [context.now, context.maxEntryBytes, context.sizeOf(value)];
 };
 const tablesOf = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`t${at}`, table()]));
 
@@ -20,18 +20,16 @@ describe.each([1, 20])('contextOf, with %i tables,', (count) => {
       }),
     );
 
-  it.each([
-    ['rows', `${4 * 2 ** 20}`],
-    ['commands', 'Infinity'],
-  ] as const)('has the time, the limit and the codec of a command that logs %s', async (replicate, limit) => {
-    const app = start(replicate);
+  it('has the time, the limit and the codec of a command', async () => {
+    const app = start('rows');
     await app.advance(5);
-    expect(await app.propose(['describeCall', 'é'])).toEqual([app.now, limit, 4]);
+    expect(await app.propose(['describeCall', 'é'])).toEqual([app.now, 4 * 2 ** 20, 4]);
     expect([await app.propose(['spread']), await app.propose(['names'])]).toEqual([app.now, count]);
   });
 
-  it('refuses the db of a query', async () => {
+  it('refuses the db of a query or a logged command', async () => {
     await expect(start('rows').read(['describeCall', 1])).rejects.toThrow('the first argument of a command');
+    await expect(start('commands').propose(['describeCall', 1])).rejects.toThrow('that logs rows');
   });
 });
 

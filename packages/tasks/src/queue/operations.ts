@@ -16,6 +16,7 @@ type Change = (id: string, row: TaskRow) => void;
 
 /** Changes the task with this id, or a batch of the tasks of this kind in `state`. */
 function changeTasks(db: Db, known: Known, kindOrId: string, state: TaskState, change: Change): Changed {
+  check(typeof kindOrId === 'string', 'the first argument must be the kind or the id of a task');
   const row = db.tasks.get(kindOrId);
   const selected = row ? [{ key: kindOrId, row }] : [...new Budget(db).select(db, kindOrId, state, BATCH)];
   check(selected.length > 0 || known.has(kindOrId), `there is no task or kind ${JSON.stringify(kindOrId)}`);
@@ -27,6 +28,7 @@ export const retryTasks = (db: Db, known: Known, kindOrId: string): Changed =>
   changeTasks(db, known, kindOrId, 'dead', (id, row) => {
     check(row.state === 'dead' || row.state === 'retrying', `cannot retry task ${id}: its state is ${row.state}`);
     row.failures = 0;
+    delete row.lapses;
     setLosses(row, []);
     if (row.state === 'dead') schedule(db, id, row, contextOf(db).now);
     else admit(db, Object.assign(row, { dueAt: contextOf(db).now }));
@@ -34,7 +36,8 @@ export const retryTasks = (db: Db, known: Known, kindOrId: string): Changed =>
 
 /** Unlike `cancel`, this also discards a follow-up that keeps throwing. */
 export function cancelTasks(db: Db, known: Known, kindOrId: string, state: TaskState = 'dead'): Changed {
-  check(STATES.includes(state) && state !== 'running', `invalid state ${state}: cancel a running task by its id`);
+  check(STATES.includes(state), `invalid state ${state}: expected ${STATES.join(', ')}`);
+  check(state !== 'running', 'cancel a running task by its id');
   return changeTasks(db, known, kindOrId, state, (id, row) =>
     row.state === 'finishing' ? remove(db, id, row) : void cancel(db, id),
   );

@@ -21,6 +21,8 @@ export interface TaskRow<Kind = string, Payload = unknown> {
   /** The lost leases that no worker has reported, and their number. */
   losses?: { claim: number; wasAlone: boolean }[];
   crashes?: number;
+  /** The lost leases that workers have reported. */
+  lapses?: number;
   serialKey?: string;
   /** The keys of this task's rows in `taskKeys`. */
   turn?: string;

@@ -9,6 +9,8 @@ import type { Db, Reader, TaskRow, TaskState } from './rows.js';
 export interface Outcome extends Ending {
   readonly success?: TaskRow['success'];
   readonly error?: string;
+  /** The worker has lost the lease, which uses no attempt. */
+  readonly hasLapsed?: boolean;
 }
 
 export interface Report extends Outcome {
@@ -99,18 +101,20 @@ function select(db: Db, budget: Budget, kinds: readonly string[], take: Take, le
 function applyReport(db: Db, known: Known, report: Report): void {
   const { claim, error, id, success } = report;
   const row = db.tasks.get(id);
-  if (row?.starts === undefined || !STARTED.has(row.state)) return;
+  // A success counts whenever it arrives, because ignoring it would repeat the outside work.
+  if (row?.starts === undefined || !(STARTED.has(row.state) || (success && !row.success))) return;
   // The worker is alive, so the task has not killed it.
   const lossAt = row.losses?.findIndex((loss) => loss.claim === claim) ?? -1;
   if (lossAt >= 0) setLosses(row, row.losses!.toSpliced(lossAt, 1));
-  // A success counts whenever it arrives, because ignoring it would repeat the outside work.
   if (success !== undefined) row.success = success;
   else if (row.claim !== claim && lossAt < 0) return;
   let { retry } = report;
-  if (error !== undefined) {
-    row.error = error;
-    if (typeof retry !== 'number') row.failures = (row.failures ?? 0) + 1;
-    retry ??= backoffOf(known, row);
+  if (error !== undefined) row.error = error;
+  // A handler that blocks its worker makes the other tasks lose their leases too. The jitter separates them.
+  if (report.hasLapsed) retry = backoffOf((row.lapses = (row.lapses ?? 0) + 1));
+  if (error !== undefined && typeof retry !== 'number') {
+    row.failures = (row.failures ?? 0) + 1;
+    retry ??= backoffOf(row.failures, known.get(row.kind));
   }
   // Another worker's attempt keeps the task's turn until it ends.
   if (row.claim === undefined || row.claim === claim) settle(db, known, id, row, { isParked: report.isParked, retry });
