@@ -1,7 +1,7 @@
 // The survey's tables. `thread: true` needs the URL of a module, so the settings are the parameters of that URL.
 import { importFrom } from '../harness/processes.mjs';
 
-/** @typedef {{ n: number, user: string, at: number, items: unknown[] }} Row */
+/** @typedef {{ n: number, user: string, at: number, value: number, items: unknown[] }} Row */
 /** @typedef {keyof typeof tables} Name */
 
 const { checkout, codec, replicate } = Object.fromEntries(new URL(import.meta.url).searchParams);
@@ -20,6 +20,8 @@ function indexed(count) {
 
 /** @type {ReturnType<typeof plain>} */
 const listed = plain().index('byUser', (row) => [row.user]);
+/** @type {ReturnType<typeof plain>} */
+const typed = plain().index('byValue', (row) => [row.value]);
 
 const tables = {
   rows: plain(),
@@ -27,6 +29,7 @@ const tables = {
   two: indexed(2),
   eight: indexed(8),
   due: plain(),
+  typed,
 };
 
 export default defineTables({

@@ -4,6 +4,8 @@ import { kvCases } from './kv-cases.mjs';
 import { clientCases, startupCases } from './process-cases.mjs';
 import { storageCases } from './storage-cases.mjs';
 import { batchCases, structuredCases, tableCases } from './table-cases.mjs';
+import { taskCases } from './task-cases.mjs';
+import { typeCases } from './type-cases.mjs';
 import { valueCases } from './value-cases.mjs';
 
 /** @type {Record<string, (survey: import('./measuring.mjs').Survey) => Promise<void>>} */
@@ -27,6 +29,9 @@ export const groups = {
   'tables, joinCluster': async (survey) => tableCases(survey, (await joined(survey, 'joinCluster', true)).app),
   'tables, thread': async (survey) => tableCases(survey, (await joined(survey, 'thread', true)).app),
   'tables, shared': async (survey) => tableCases(survey, (await joined(survey, 'shared', true)).app),
+  'value types, node': async (survey) => typeCases(survey, await localNode(survey, await definitionOf(survey))),
+  'value types, tcp': async (survey) => typeCases(survey, (await remoteApp(survey, 'tcp')).app),
+  tasks: taskCases,
   defineStateMachine: (survey) => valueCases(survey, 'defineStateMachine'),
   defineObjects: (survey) => valueCases(survey, 'defineObjects'),
   'kv, tcp': async (survey) => kvCases(survey, (await remoteKv(survey, 'tcp')).kv),
