@@ -72,12 +72,8 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         { name: 'cli', test: matches(/\/apps\/client\/src\/cli\.ts$/) },
       ],
     },
-    // Shorten the syntax, but keep the names and line breaks, so that stack traces stay readable.
-    minify: {
-      compress: { target: 'es2026', keepNames: { function: true, class: true }, sequences: false, joinVars: false },
-      mangle: false,
-      codegen: { removeWhitespace: false },
-    },
+    // Compression would move each function with one caller into that caller, which then allocates a closure on every call.
+    minify: 'dce-only',
     // Strip comments to reduce startup time.
     comments: false,
     // Source maps support `node --enable-source-maps`. Embedding the sources would double the install size.

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
 import { expect, it } from 'vitest';
@@ -27,6 +27,13 @@ it.each([
   expect(loaded.filter((file) => readFileSync(file, 'utf8').includes('etcdserverpb'))).toEqual([]);
   // A single non-ASCII character doubles the memory that Node.js uses for a file's source.
   expect(loaded.filter((file) => statSync(file).size !== readFileSync(file, 'utf8').length)).toEqual([]);
+});
+
+// A function that the bundler has moved into its caller costs a closure on every call.
+it('keeps the functions of the write path at the top level of the server', () => {
+  const folder = join(root, 'apps/server/dist');
+  const code = globSync('*.js', { cwd: folder }).map((file) => readFileSync(join(folder, file), 'utf8'));
+  expect(code.filter((text) => /^function applyWrite\(/m.test(text))).toHaveLength(1);
 });
 
 function evaluate(source: string, ...flags: string[]): string {
