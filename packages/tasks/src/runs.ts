@@ -5,6 +5,7 @@ import type { Claimed, Outcome, Report } from './queue/sync.js';
 
 /** A worker gives up a task after this part of its lease, which leaves a margin for clocks that differ. */
 const TRUSTED_PART = 0.8;
+const UNSTARTED_WAIT_MS = 1000;
 
 type Host = { readonly clock: Clock; readonly leaseMs: number; readonly onError: OnError; wake(): void };
 
@@ -85,13 +86,15 @@ export class Runs {
 
   /** Frees the slot even if the handler keeps running. The report tells the cluster that the task has not killed this worker. */
   lose(run: Run): void {
-    if (this.renewable.has(run)) this.#fail(run, 'the worker has lost its lease', { hasLapsed: true });
+    // Without a wait, a lease that is shorter than a call would be claimed and lost in a loop.
+    const outcome = run.timeoutAt === undefined ? { retry: UNSTARTED_WAIT_MS } : { hasLapsed: true };
+    if (this.renewable.has(run)) this.#fail(run, 'the worker has lost its lease', outcome);
     this.#end(run, run.aborted ?? {});
   }
 
-  #fail(run: Run, message: string, outcome?: Outcome): void {
+  #fail(run: Run, message: string, outcome: Outcome = { error: message }): void {
     const error = new TaskError(message);
-    this.abort(run, error, { error: message, ...outcome });
+    this.abort(run, error, outcome);
     this.#host.onError(error, { id: run.id, kind: run.kind });
   }
 

@@ -162,17 +162,23 @@ describe('a report', () => {
     expect(await state()).toEqual(before);
   });
 
-  it('of a success counts after the lease, but the key stays with a worker that has taken over', async () => {
-    const { app, claim, ended, sync } = startQueue();
-    await app.propose(['add', ['a', 'b'], { serialKey: 'k' }]);
-    const [first] = await claim();
-    await app.advance(1000);
-    const [second] = await claim();
-    await sync({ reports: [{ ...first, success: {} }] });
-    expect(await claim()).toEqual([]);
-    await sync({ reports: [{ ...second, error: 'down' }] });
-    expect([await ended(), await claim()]).toMatchObject([['done a'], [{ payload: 'b' }]]);
-  });
+  it.each([{ error: 'down' }, { success: { result: 'second' } }])(
+    'of a success counts after the lease, once the next worker reports %j',
+    async (outcome) => {
+      const { app, claim, sync } = startQueue();
+      await app.propose(['add', ['a', 'b'], { serialKey: 'k' }]);
+      const [first] = await claim();
+      await app.advance(1000);
+      const [second] = await claim();
+      await sync({ reports: [{ ...first, success: { result: 'first' } }] });
+      expect(await claim()).toEqual([]);
+      await sync({ reports: [{ ...second, ...outcome }] });
+      expect([await app.read(['ended']), await claim()]).toMatchObject([
+        [{ as: 'done', outcome: 'first' }],
+        [{ payload: 'b' }],
+      ]);
+    },
+  );
 
   it('of a success counts after the last attempt, so that no operator repeats the work', async () => {
     const { add, app, claim, ended, sync } = startQueue({ options: { attempts: 1 } });

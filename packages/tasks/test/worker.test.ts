@@ -213,8 +213,8 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       const worker = work((_payload, { signal }) => (running++, sleep(1e6, signal).finally(() => running--)), {
         leaseMs,
       });
-      for (const _ of range(4)) {
-        await clock.until(() => running === 10, 'all tasks run together', 200_000);
+      for (const _ of range(10)) {
+        await clock.until(() => running === 10, 'all tasks run together', 500);
         expect(await stats()).toEqual({ running: 10 });
         worker.link = 'cut';
         await clock.advance(2 * leaseMs);
@@ -222,7 +222,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       }
     });
 
-    it('backs off from a handler that blocks for longer than its lease, so that its neighbor ends', async () => {
+    it('isolates and gives up a handler that always blocks it for longer than its lease', async () => {
       const { add, clock, ended, row, sleep, work } = await startCluster(via, { options: { attempts: 1 } });
       const [, id] = await add(['neighbor', 'blocker']);
       let blocks = 0;
@@ -241,8 +241,8 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       };
       work(handler, { leaseMs, clock: own });
       await clock.advance(200_000);
-      expect([await ended(), blocks < 12]).toEqual([['done neighbor'], true]);
-      expect(await row(id)).toMatchObject({ error: expect.stringContaining('lease'), lapses: expect.any(Number) });
+      expect([(await ended()).toSorted(), blocks]).toEqual([['dead blocker', 'done neighbor'], 10 + 2 + 5]);
+      expect(await row(id)).toMatchObject({ error: expect.stringContaining('lease') });
     });
 
     it('reports a lease that is shorter than a call', async () => {

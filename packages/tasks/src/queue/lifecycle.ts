@@ -47,10 +47,11 @@ export function setLosses(row: TaskRow, losses: NonNullable<TaskRow['losses']>):
   row.crashes = losses.length;
 }
 
-const DEFAULTS = task().settings;
-
-export const backoffOf = (count: number, { backoffMs: { max, min } }: Kind = DEFAULTS): number =>
-  Math.min(max, min * 2 ** (count - 1)) * (1 - Math.random() / 2);
+/** The wait before the next attempt, after a failure that has been counted. */
+export function backoffOf(known: Known, { failures = 1, kind }: TaskRow): number {
+  const { max, min } = (known.get(kind) ?? task().settings).backoffMs;
+  return Math.min(max, min * 2 ** (failures - 1)) * (1 - Math.random() / 2);
+}
 
 /** Decides what becomes of a task that no worker holds anymore. */
 export function settle(db: Db, known: Known, id: string, row: TaskRow, { isParked, retry }: Ending): void {
@@ -106,7 +107,5 @@ export function onDeadline(db: Db, known: Known, id: string, row: TaskRow): void
   if (wasAlone || !isSuspect(row)) setLosses(row, [...(row.losses ?? []), { claim: row.claim!, wasAlone }]);
   row.error = 'the lease expired: the worker crashed, stalled or was cut off';
   const isPoison = row.losses!.filter((loss) => loss.wasAlone).length >= MAX_CRASHES_ALONE;
-  // Workers that a handler blocks report too late, when the next one has the task.
-  const waitMs = row.lapses === undefined ? undefined : backoffOf(row.lapses);
-  settle(db, known, id, row, { isParked: true, retry: !isPoison && waitMs });
+  settle(db, known, id, row, { isParked: true, retry: isPoison ? false : undefined });
 }

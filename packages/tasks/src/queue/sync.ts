@@ -9,7 +9,7 @@ import type { Db, Reader, TaskRow, TaskState } from './rows.js';
 export interface Outcome extends Ending {
   readonly success?: TaskRow['success'];
   readonly error?: string;
-  /** The worker has lost the lease, which uses no attempt. */
+  /** The worker has lost the lease while the handler ran. */
   readonly hasLapsed?: boolean;
 }
 
@@ -47,6 +47,8 @@ export interface Synced {
   readonly hasMore: boolean;
 }
 
+/** Further lost leases count although their worker survives, because the handler probably blocks it. */
+const MAX_LAPSES = 10;
 const STARTED = new Set<TaskState>(['ready', 'suspect', 'running', 'retrying']);
 
 export function sync(db: Db, known: Known, { kinds, leaseMs, release, renew = [], reports, take }: Sync): Synced {
@@ -103,18 +105,17 @@ function applyReport(db: Db, known: Known, report: Report): void {
   const row = db.tasks.get(id);
   // A success counts whenever it arrives, because ignoring it would repeat the outside work.
   if (row?.starts === undefined || !(STARTED.has(row.state) || (success && !row.success))) return;
-  // The worker is alive, so the task has not killed it.
   const lossAt = row.losses?.findIndex((loss) => loss.claim === claim) ?? -1;
-  if (lossAt >= 0) setLosses(row, row.losses!.toSpliced(lossAt, 1));
-  if (success !== undefined) row.success = success;
+  if (success !== undefined) row.success ??= success;
   else if (row.claim !== claim && lossAt < 0) return;
+  if (report.hasLapsed && (row.lapses = (row.lapses ?? 0) + 1) > MAX_LAPSES) return;
+  // The worker is alive, so the task has not killed it.
+  if (lossAt >= 0) setLosses(row, row.losses!.toSpliced(lossAt, 1));
   let { retry } = report;
-  if (error !== undefined) row.error = error;
-  // A handler that blocks its worker makes the other tasks lose their leases too. The jitter separates them.
-  if (report.hasLapsed) retry = backoffOf((row.lapses = (row.lapses ?? 0) + 1));
-  if (error !== undefined && typeof retry !== 'number') {
-    row.failures = (row.failures ?? 0) + 1;
-    retry ??= backoffOf(row.failures, known.get(row.kind));
+  if (error !== undefined) {
+    row.error = error;
+    if (typeof retry !== 'number') row.failures = (row.failures ?? 0) + 1;
+    retry ??= backoffOf(known, row);
   }
   // Another worker's attempt keeps the task's turn until it ends.
   if (row.claim === undefined || row.claim === claim) settle(db, known, id, row, { isParked: report.isParked, retry });
