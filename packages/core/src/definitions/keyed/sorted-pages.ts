@@ -73,7 +73,12 @@ export class SortedPages<Item extends Keyed> {
    * the ends.
    */
   protected search(items: readonly Item[], key: string, _low: string, _high: string): number {
-    const at = countBelow(items, key);
+    let at = 0;
+    // This tries the end first, because a snapshot has its keys in order.
+    for (let end = items.length, middle = end - 1; at < end; middle = (at + end) >>> 1) {
+      if (keyOf(items[middle]!) < key) at = middle + 1;
+      else end = middle;
+    }
     return at < items.length && keyOf(items[at]!) === key ? at : ~at;
   }
 
@@ -201,15 +206,6 @@ export function pageOf(bounds: readonly string[], key: string): number {
   // This tries the end first, because a snapshot has its keys in order.
   for (let high = bounds.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
     if (bounds[middle]! <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-function countBelow(items: readonly Keyed[], key: string): number {
-  let low = 0;
-  for (let high = items.length, middle = high - 1; low < high; middle = (low + high) >>> 1) {
-    if (keyOf(items[middle]!) < key) low = middle + 1;
     else high = middle;
   }
   return low;

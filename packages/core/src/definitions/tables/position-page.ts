@@ -51,8 +51,8 @@ export class PositionPage {
     // All entries between two others share the prefix that both of those share with the position.
     let lowMatch = 0;
     let highMatch = 0;
-    for (let high = this.count; low < high;) {
-      const middle = (low + high) >>> 1;
+    // This tries the end first, because positions often arrive in order.
+    for (let high = this.count, middle = high - 1; low < high; middle = (low + high) >>> 1) {
       const start = this.#offsetOf(middle);
       const ownLength = this.#offsetOf(middle + 1) - start;
       const end = Math.min(length, ownLength);

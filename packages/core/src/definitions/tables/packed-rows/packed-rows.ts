@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '../../../errors.js';
 import { describeThrown } from '../../../util/thrown.js';
-import { commonLength, compareKeys, recordOf, utf8LengthOf } from '../../keyed/records.js';
+import { commonLength, compareKeys, compareRecord, recordOf, utf8LengthOf } from '../../keyed/records.js';
 import { MIN_PAGES_TO_CACHE, RowCache } from '../../keyed/row-cache.js';
 import { nameOf } from '../../keyed/row-ids.js';
 import type { Encoded } from '../../keyed/snapshot.js';
@@ -8,20 +8,7 @@ import type { Row } from '../../keyed/sorted-map.js';
 import { SortedPages } from '../../keyed/sorted-pages.js';
 import type { Place } from '../../keyed/sorted-pages.js';
 import { isWorthPacking, MAX_RECORD_LENGTH, SAMPLE_INTERVAL } from './packing.js';
-import {
-  append,
-  compact,
-  compareAt,
-  isFlagged,
-  keyAt,
-  recordsOf,
-  reserve,
-  runAt,
-  unflagged,
-  usedBytesOf,
-  valueAt,
-  withRecords,
-} from './record-page.js';
+import * as packed from './record-page.js';
 import type { RecordPage, Records } from './record-page.js';
 import { requireStackSpace } from '../stack.js';
 
@@ -72,8 +59,8 @@ export class PackedRows extends SortedPages<Slot> {
     const pageOf = (rows: readonly TableRow[]): Slot[] => {
       const records = rows.find((row) => row instanceof RecordView)?.records;
       const slotOf = (row: TableRow): Slot =>
-        row instanceof RecordView && row.records === records ? unflagged(row.slot) : row;
-      return withRecords(rows.map(slotOf), records);
+        row instanceof RecordView && row.records === records ? packed.unflagged(row.slot) : row;
+      return packed.withRecords(rows.map(slotOf), records);
     };
     // The items may come from another copy of this package.
     return new PackedRows(new SortedPages(items).converted(pageOf));
@@ -85,13 +72,15 @@ export class PackedRows extends SortedPages<Slot> {
 
   protected override isBelow(slots: readonly Slot[], at: number, key: string): boolean {
     const slot = slots[at]!;
-    return typeof slot === 'number' ? compareAt(slots, slot, key) < 0 : slot.key < key;
+    return typeof slot === 'number'
+      ? compareRecord(packed.recordsOf(slots).bytes, packed.startOf(slot), key) < 0
+      : slot.key < key;
   }
 
   protected override slice(slots: readonly Slot[], from: number, to: number): Slot[] {
-    const page = withRecords(slots.slice(from, to), recordsOf(slots));
+    const page = packed.withRecords(slots.slice(from, to), packed.recordsOf(slots));
     // Half of a page must not keep the other half's records alive.
-    if (page.length < slots.length) compact(page, usedBytesOf(page));
+    if (page.length < slots.length) packed.compact(page, packed.usedBytesOf(page));
     return page;
   }
 
@@ -103,7 +92,12 @@ export class PackedRows extends SortedPages<Slot> {
       const slot = slots[middle]!;
       const order =
         typeof slot === 'number'
-          ? compareAt(slots, slot, key, (skipped ??= commonLength(low, high)))
+          ? compareRecord(
+              packed.recordsOf(slots).bytes,
+              packed.startOf(slot),
+              key,
+              (skipped ??= commonLength(low, high)),
+            )
           : compareKeys(slot.key, key);
       if (order === 0) return middle;
       if (order < 0) at = middle + 1;
@@ -131,9 +125,9 @@ export class PackedRows extends SortedPages<Slot> {
   #unpack(slots: readonly Slot[], at: number, knownKey?: string): TableRow {
     const slot = slots[at]!;
     if (typeof slot !== 'number') return slot;
-    const records = recordsOf(slots);
-    const key = knownKey ?? keyAt(records, slot);
-    const origin = isFlagged(slot) ? this.#written : this.#loaded;
+    const records = packed.recordsOf(slots);
+    const key = knownKey ?? packed.keyAt(records, slot);
+    const origin = packed.isFlagged(slot) ? this.#written : this.#loaded;
     return ((slots as Slot[])[at] = { key, state: parse(records, slot, key), origin, uses: 0 });
   }
 
@@ -158,7 +152,7 @@ export class PackedRows extends SortedPages<Slot> {
   /** Whether `put` has stored the row, and not a restore or the previous version. */
   isWritten(key: string): boolean {
     const slot = this.#cache?.get(key) ?? this.get(key);
-    return typeof slot === 'number' ? isFlagged(slot) : slot?.origin === this.#written;
+    return typeof slot === 'number' ? packed.isFlagged(slot) : slot?.origin === this.#written;
   }
 
   /** Adds a row of a snapshot. */
@@ -174,8 +168,8 @@ export class PackedRows extends SortedPages<Slot> {
   #addRecord(place: Place<Slot>, record: Uint8Array | string, bytes: number, isWritten: boolean): boolean {
     const page = this.writable(place.page);
     // A page that grows at its end usually gets more rows soon.
-    reserve(page, bytes, place.at === page.length ? 2.1 : 1.25);
-    return this.addAt(place, append(page, record, isWritten));
+    packed.reserve(page, bytes, place.at === page.length ? 2.1 : 1.25);
+    return this.addAt(place, packed.append(page, record, isWritten));
   }
 
   /**
@@ -217,9 +211,9 @@ export class PackedRows extends SortedPages<Slot> {
         for (let at = 0; at < page.length; at++) {
           const slot = page[at]!;
           if (typeof slot === 'number') {
-            const { start, end, last } = runAt(page, at);
+            const { start, end, last } = packed.runAt(page, at);
             at = last;
-            yield recordsOf(page).bytes.subarray(start, end);
+            yield packed.recordsOf(page).bytes.subarray(start, end);
             continue;
           }
           // The caller may pause after each row, because reading its state may have run a slow migration.
@@ -255,16 +249,16 @@ export class PackedRows extends SortedPages<Slot> {
         bytes += length;
       }
     }
-    if (bytes > 0) reserve(page, bytes, 1);
+    if (bytes > 0) packed.reserve(page, bytes, 1);
     let from = 0;
     for (const [row, record] of cold) {
       const at = page.indexOf(row, from);
       if (at < 0) continue;
       this.#cache?.delete(row.key);
-      page[(from = at)] = append(page, record, row.origin === this.#written);
+      page[(from = at)] = packed.append(page, record, row.origin === this.#written);
     }
-    const usedBytes = usedBytesOf(page);
-    if (2 * usedBytes < (page.records?.bytes.length ?? 0)) compact(page, usedBytes);
+    const usedBytes = packed.usedBytesOf(page);
+    if (2 * usedBytes < (page.records?.bytes.length ?? 0)) packed.compact(page, usedBytes);
   }
 }
 
@@ -279,7 +273,7 @@ class RecordView implements TableRow {
   readonly records: Records;
   readonly slot: number;
 
-  constructor(records: Records, slot: number, key: string = keyAt(records, slot)) {
+  constructor(records: Records, slot: number, key: string = packed.keyAt(records, slot)) {
     this.records = records;
     this.slot = slot;
     this.key = key;
@@ -292,13 +286,13 @@ class RecordView implements TableRow {
 
 function viewAt(slots: readonly Slot[], at: number, knownKey?: string): TableRow {
   const slot = slots[at]!;
-  return typeof slot === 'number' ? new RecordView(recordsOf(slots), slot, knownKey) : slot;
+  return typeof slot === 'number' ? new RecordView(packed.recordsOf(slots), slot, knownKey) : slot;
 }
 
 /** A member that has the row unpacked would not fail, so this error must stop the node (`Transaction.failure`). */
 function parse(records: Records, slot: number, key: string): object {
   try {
-    return valueAt(records, slot) as object;
+    return packed.valueAt(records, slot) as object;
   } catch (error) {
     requireStackSpace();
     throw new InvalidArgumentError(`cannot decode ${nameOf(key)} of the snapshot: ${describeThrown(error)}`);

@@ -1,6 +1,5 @@
-import { allocateTextBuffer } from '../../../util/text-buffers.js';
-import type { TextBuffer } from '../../../util/text-buffers.js';
-import { compareRecord, keyInRecord, valueInRecord } from '../../keyed/records.js';
+import { writeUtf8 } from '../../../util/utf8.js';
+import { keyInRecord, valueInRecord } from '../../keyed/records.js';
 
 // A packed row is a small integer in its page's array, which locates its record in the page's buffer. From the lowest bit, it has a
 // flag, the record's length and its offset. V8 stores such a number in the array itself.
@@ -9,7 +8,7 @@ const LENGTH_BITS = 10;
 
 /** Records outside the JavaScript heap. Bytes are only ever appended, so the copies of a page can share them. */
 export interface Records {
-  readonly bytes: TextBuffer;
+  readonly bytes: Uint8Array;
   length: number;
 }
 
@@ -17,28 +16,20 @@ export interface Records {
 export type RecordPage<Row = unknown> = (Row | number)[] & { records?: Records | undefined };
 type ReadonlyPage = readonly unknown[] & { readonly records?: Records | undefined };
 
-const startOf = (slot: number): number => slot >> (LENGTH_BITS + 1);
+export const startOf = (slot: number): number => slot >> (LENGTH_BITS + 1);
 const lengthOf = (slot: number): number => (slot >> 1) & ((1 << LENGTH_BITS) - 1);
 export const isFlagged = (slot: number): boolean => (slot & 1) === 1;
 export const unflagged = (slot: number): number => slot & ~1;
-const slotOf = (start: number, length: number, flag: boolean): number =>
-  (((start << LENGTH_BITS) | length) << 1) | (flag ? 1 : 0);
 
 export const recordsOf = (page: ReadonlyPage): Records => page.records!;
 
-export function withRecords<Row>(slots: (Row | number)[], records: Records | undefined): RecordPage<Row> {
-  const page: RecordPage<Row> = slots;
-  page.records = records;
-  return page;
-}
+export const withRecords = <Row>(slots: (Row | number)[], records: Records | undefined): RecordPage<Row> =>
+  Object.assign(slots, { records });
 
 export const keyAt = ({ bytes }: Records, slot: number): string => keyInRecord(bytes, startOf(slot));
 
 export const valueAt = ({ bytes }: Records, slot: number): unknown =>
   valueInRecord(bytes, startOf(slot), startOf(slot) + lengthOf(slot));
-
-export const compareAt = (page: ReadonlyPage, slot: number, key: string, skipped: number = 0): number =>
-  compareRecord(page.records!.bytes, startOf(slot), key, skipped);
 
 /** The bytes of the records that the page still uses. */
 export function usedBytesOf(page: ReadonlyPage): number {
@@ -57,7 +48,7 @@ export function reserve(page: RecordPage, bytes: number, growth: number): void {
 /** Moves the records that the page still uses to a new buffer, in key order. */
 export function compact(page: RecordPage, capacity: number): void {
   const old = page.records?.bytes;
-  const records = capacity === 0 ? undefined : { bytes: allocateTextBuffer(capacity), length: 0 };
+  const records = capacity === 0 ? undefined : { bytes: new Uint8Array(capacity), length: 0 };
   for (let at = 0; records !== undefined && at < page.length; at++) {
     if (typeof page[at] !== 'number') continue;
     const { start, end, last } = runAt(page, at);
@@ -83,10 +74,10 @@ export function runAt(page: ReadonlyPage, first: number): { start: number; end: 
 export function append(page: RecordPage, record: Uint8Array | string, flag: boolean): number {
   const records = page.records!;
   const start = records.length;
-  if (typeof record === 'string') records.length += records.bytes.write(record, start);
+  if (typeof record === 'string') records.length += writeUtf8(records.bytes, record, start);
   else {
     records.bytes.set(record, start);
     records.length += record.length;
   }
-  return slotOf(start, records.length - start, flag);
+  return (((start << LENGTH_BITS) | (records.length - start)) << 1) | (flag ? 1 : 0);
 }
