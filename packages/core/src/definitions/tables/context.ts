@@ -27,6 +27,7 @@ export const CONTEXT: symbol = Symbol.for('raft.databaseContext');
  */
 export function contextOf(db: object): DatabaseContext {
   const context = (db as Record<symbol, DatabaseContext | undefined> | undefined)?.[CONTEXT];
-  if (context === undefined) throw new InvalidArgumentError('db must be the first argument of a command or an alarm that logs rows');
+  if (context === undefined)
+    throw new InvalidArgumentError('db must be the first argument of a command or an alarm that logs rows');
   return context;
 }
