@@ -150,7 +150,7 @@ describe('a serial key', () => {
     const ids = await app.propose(['add', ['bad', 'canceled', 'good'], { serialKey }]);
     const handler = (payload: string) => payload === 'bad' && fail();
     expect(await run(handler)).toEqual(['bad']);
-    await app.propose(['cancel', ids[1]]);
+    await app.propose(['cancel', ids[1]!]);
     await app.advance(DAY);
     expect(await run(handler)).toEqual(['bad', 'good']);
     await add('newer', { serialKey });

@@ -106,7 +106,10 @@ describe('a follow-up', () => {
     const [held] = await claim();
     const lacking = define({ kinds: ['other'], definition: { version: 2, previous: stateMachine } });
     const old = await app.upgrade(lacking.stateMachine);
-    await old.propose(['syncTasks', { kinds: [], leaseMs: 0, reports: [{ ...held, success: { result: 'receipt' } }] }]);
+    await old.propose([
+      'syncTasks',
+      { kinds: [], leaseMs: 0, reports: [{ ...held!, success: { result: 'receipt' } }] },
+    ]);
     await expect(old.advance(1)).rejects.toThrow('lacks the task kind job');
     const fixed = await old.upgrade(
       define({ definition: { version: 3, previous: lacking.stateMachine } }).stateMachine,
@@ -209,7 +212,7 @@ describe('a report', () => {
     const [first] = await claim();
     await app.advance(1000);
     await claim();
-    expect(await sync({ renew: [first], reports: [first], release: first.claim })).toMatchObject({
+    expect(await sync({ renew: [first], reports: [first], release: first!.claim })).toMatchObject({
       renewed: ['lost'],
     });
     expect(await stats()).toEqual({ running: 1 });
@@ -221,7 +224,7 @@ describe('an operator', () => {
     const { app, claim, stats, sync } = startQueue({ options: { attempts: 1 }, followUps: {} });
     const ids = await app.propose(['add', range(1100)]);
     for (const _ of range(3)) await sync({ reports: (await claim(500)).map((held) => ({ ...held, error: 'down' })) });
-    expect(await app.propose(['retryTasks', ids[0]])).toEqual({ changed: 1, remaining: 0 });
+    expect(await app.propose(['retryTasks', ids[0]!])).toEqual({ changed: 1, remaining: 0 });
     expect(await app.propose(['retryTasks', 'job'])).toEqual({ changed: 500, remaining: 599 });
     expect(await app.propose(['cancelTasks', 'job'])).toEqual({ changed: 500, remaining: 99 });
     expect(await app.propose(['cancelTasks', 'job', 'ready'])).toEqual({ changed: 500, remaining: 1 });

@@ -72,7 +72,7 @@ export function startQueue(setup?: Setup) {
     errors,
     stateMachine,
     add: async (payload: unknown, options: EnqueueOptions = {}, kind = 'job') =>
-      (await app.propose(['add', [payload], options, kind]))[0],
+      (await app.propose(['add', [payload], options, kind]))[0]!,
     /** Returns the payloads in the order of their starts. */
     async run(handler: AnyHandler = () => {}) {
       const started: unknown[] = [];
@@ -128,7 +128,7 @@ export async function startCluster(via: string, setup: Setup & { maxEntryBytes?:
     client.close();
     await done(Promise.all(nodes.map((node) => node.stop())));
   });
-  const leader = nodes[2];
+  const leader = nodes[2]!;
   await done(leader.barrier({ timeoutMs: 60_000 }));
   await clock.until(() => leader.status().role === 'leader', 'node 3 leads', 60_000);
   const inner: Any = via === 'a node' ? nodes[0] : client;
@@ -166,7 +166,7 @@ export async function startCluster(via: string, setup: Setup & { maxEntryBytes?:
     done,
     work,
     sleep,
-    close: () => (via === 'a node' ? done(nodes[0].stop()) : client.close()),
+    close: () => (via === 'a node' ? done(nodes[0]!.stop()) : client.close()),
     add: (payloads: unknown[], options: EnqueueOptions = {}, kind = 'job') =>
       done(leader.propose(['add', payloads, options, kind])),
     row: (id: string) => done(leader.read(['row', id])),

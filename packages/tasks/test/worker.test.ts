@@ -16,7 +16,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       const addedAt = clock.now();
       await clock.advance(1000);
       // A follower learns of the commit after a twentieth of the heartbeat interval.
-      expect(starts[n] - addedAt).toBeLessThanOrEqual(25);
+      expect(starts[n]! - addedAt).toBeLessThanOrEqual(25);
     }
     await clock.advance(2 * LEASE);
     expect(worker.calls).toBe(10);
@@ -78,7 +78,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
     first.link = 'cut';
     work(note);
     await clock.advance(2 * LEASE);
-    expect(times.map((time) => Math.round((time - times[0]) / 100) * 100)).toEqual([0, 0.8 * LEASE, LEASE]);
+    expect(times.map((time) => Math.round((time - times[0]!) / 100) * 100)).toEqual([0, 0.8 * LEASE, LEASE]);
     expect(first.errors.map(({ message }) => message)).toEqual(['no response', 'the worker has lost its lease']);
   });
 
@@ -92,7 +92,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
     await clock.advance(200);
     expect(signal.aborted).toBe(true);
     await clock.advance(ends ? 0 : LEASE);
-    expect(await row(id)).toMatchObject({ state: 'dead', error: 'the attempt timed out' });
+    expect(await row(id!)).toMatchObject({ state: 'dead', error: 'the attempt timed out' });
   });
 
   it('aborts a canceled task, and runs done only if the handler still succeeds', async () => {
@@ -242,7 +242,7 @@ describe.each(['a node', 'a client'])('a worker on %s', (via) => {
       work(handler, { leaseMs, clock: own });
       await clock.advance(200_000);
       expect([(await ended()).toSorted(), blocks]).toEqual([['dead blocker', 'done neighbor'], 10 + 2 + 5]);
-      expect(await row(id)).toMatchObject({ error: expect.stringContaining('lease') });
+      expect(await row(id!)).toMatchObject({ error: expect.stringContaining('lease') });
     });
 
     it('reports a lease that is shorter than a call', async () => {
