@@ -15,6 +15,7 @@ export type Kind = Task<unknown, unknown>['settings'] & { readonly done?: Follow
 export type Known = ReadonlyMap<string, Kind>;
 
 export interface Ending {
+  readonly success?: TaskRow['success'];
   /** False ends the retries. A number replaces the backoff, and uses no attempt. */
   readonly retry?: false | number | undefined;
   /** Leaves the follow-up to the alarm, so that the outcome is stored even if the follow-up throws. */
@@ -54,11 +55,16 @@ export function backoffOf(known: Known, { failures = 1, kind }: TaskRow): number
 }
 
 /** Decides what becomes of a task that no worker holds anymore. */
-export function settle(db: Db, known: Known, id: string, row: TaskRow, { isParked, retry }: Ending): void {
+export function settle(db: Db, known: Known, id: string, row: TaskRow, ending: Ending): void {
+  const { isParked, retry } = ending;
+  // Changing a row before its deletion would cost another copy.
+  const success = row.success ?? ending.success;
   const kind = known.get(row.kind);
   const { now } = contextOf(db);
-  if (row.success === undefined && row.isCanceled) return remove(db, id, row);
-  if (row.success !== undefined && kind !== undefined && !(isParked && kind.done)) return finish(db, known, id, row);
+  if (success === undefined && row.isCanceled) return remove(db, id, row);
+  if (success !== undefined && kind !== undefined && !(isParked && kind.done))
+    return finish(db, known, id, row, success);
+  if (success !== undefined) row.success = success;
   delete row.claim;
   delete row.isAlone;
   // A leader that lacks the kind does not know its number of attempts, and cannot run its follow-ups.
@@ -70,10 +76,9 @@ export function settle(db: Db, known: Known, id: string, row: TaskRow, { isParke
 }
 
 /** Runs the follow-up. If it throws, the whole command changes nothing. */
-function finish(db: Db, known: Known, id: string, row: TaskRow): void {
+function finish(db: Db, known: Known, id: string, row: TaskRow, success = row.success): void {
   const kind = known.get(row.kind);
   if (kind === undefined) throw new Error(`this release lacks the task kind ${row.kind}`);
-  const { payload, success } = row;
   if (success !== undefined) remove(db, id, row);
   else {
     row.state = 'dead';
@@ -81,7 +86,7 @@ function finish(db: Db, known: Known, id: string, row: TaskRow): void {
     delete row.turn;
   }
   const followUp = success === undefined ? kind.dead : kind.done;
-  const returned = followUp?.call(contextOf(db), db, payload, success ? resultOf(success) : row.error);
+  const returned = followUp?.call(contextOf(db), db, row.payload, success ? resultOf(success) : row.error);
   if (typeof (returned as PromiseLike<unknown> | undefined)?.then !== 'function') return;
   Promise.resolve(returned).catch(() => 'reported below');
   throw new TypeError(`a follow-up of ${row.kind} returned a promise, but must be synchronous`);

@@ -7,7 +7,6 @@ import type { Db, Reader, TaskRow, TaskState } from './rows.js';
 
 /** Without `success` and `error`, a report returns the task, and uses no attempt. */
 export interface Outcome extends Ending {
-  readonly success?: TaskRow['success'];
   readonly error?: string;
   /** The worker has lost the lease while the handler ran. */
   readonly hasLapsed?: boolean;
@@ -101,13 +100,12 @@ function select(db: Db, budget: Budget, kinds: readonly string[], take: Take, le
 }
 
 function applyReport(db: Db, known: Known, report: Report): void {
-  const { claim, error, id, success } = report;
+  const { claim, error, id, isParked, success } = report;
   const row = db.tasks.get(id);
   // A success counts whenever it arrives, because ignoring it would repeat the outside work.
   if (row?.starts === undefined || !(STARTED.has(row.state) || (success && !row.success))) return;
   const lossAt = row.losses?.findIndex((loss) => loss.claim === claim) ?? -1;
-  if (success !== undefined) row.success ??= success;
-  else if (row.claim !== claim && lossAt < 0) return;
+  if (success === undefined && row.claim !== claim && lossAt < 0) return;
   if (report.hasLapsed && (row.lapses = (row.lapses ?? 0) + 1) > MAX_LAPSES) return;
   // The worker is alive, so the task has not killed it.
   if (lossAt >= 0) setLosses(row, row.losses!.toSpliced(lossAt, 1));
@@ -118,7 +116,8 @@ function applyReport(db: Db, known: Known, report: Report): void {
     retry ??= backoffOf(known, row);
   }
   // Another worker's attempt keeps the task's turn until it ends.
-  if (row.claim === undefined || row.claim === claim) settle(db, known, id, row, { isParked: report.isParked, retry });
+  if (row.claim === undefined || row.claim === claim) settle(db, known, id, row, { isParked, retry, success });
+  else if (success !== undefined) row.success ??= success;
 }
 
 /**
