@@ -26,8 +26,9 @@ async function restarted(ids: string[], next = (previous: Release, _slow: IndexF
   await t.run(t.node(id).barrier());
   await t.run(t.node(id).snapshot());
   isSlow = true;
-  await t.restart(id, next(release, slow));
-  return t;
+  let started!: ReturnType<typeof watch>;
+  await t.restart(id, next(release, slow), { start: (call) => void (started = watch(call)) });
+  return { ...t, started };
 }
 
 test('a restarted member completes a quorum and applies entries, but is not ready until it has its indexes', async () => {
@@ -35,17 +36,18 @@ test('a restarted member completes a quorum and applies entries, but is not read
   const node = t.node('2');
   expect(node.status().rebuildsIndexes).toBe(true);
   const [barrier, list] = [node.barrier(), node.read(script(first))];
-  const outcomes = [watch(barrier), watch(list)];
+  const outcomes = [t.started, watch(barrier), watch(list)];
   const seen: unknown[] = [];
   node.subscribe(script(first), (keys) => void seen.push(keys));
   await t.propose('1', (db) => [db.a.set('k199', { n: -1 }), db.a.delete('k0')]);
   expect(await t.read('2', (db) => db.a.get('k199'))).toEqual({ n: -1 });
-  expect([...outcomes.map(({ end }) => end), seen]).toEqual(['hanging', 'hanging', []]);
+  expect([...outcomes.map(({ end }) => end), seen]).toEqual(['hanging', 'hanging', 'hanging', []]);
   await t.run(barrier);
   expect(node.status().rebuildsIndexes).toBeUndefined();
   expect(await t.run(list)).toEqual(['k199', 'k1']);
   await t.clock.advance(500);
   expect(seen).toEqual([['k199', 'k1']]);
+  expect(t.started.end).not.toBe('hanging');
   await t.expectHealthy();
 });
 
@@ -61,7 +63,7 @@ test('the build of a deploy does not make a member unready', async () => {
     return scripted({ version: 2, previous, tables, automatic: false, commands: { added() {} } });
   });
   const node = t.node('1');
-  await t.run(node.barrier({ timeoutMs: 60_000 }));
+  await t.clock.until(() => t.started.end !== 'hanging', 'the start ends', 60_000);
   await t.run(node.propose(['added'], { timeoutMs: 60_000 }));
   const list = watch(node.read(script((db) => db.a.list({ index: 'slow', limit: 1 }))));
   await t.run(node.barrier());

@@ -92,11 +92,11 @@ export async function startRows(release: Release = rows(), ids = ['1', '2', '3']
   async function restart(
     id: string,
     next: Release,
-    { isCrash = false, isWiped = false, own = {} } = {},
+    { isCrash = false, isWiped = false, own = {}, start = (started: Promise<void>): unknown => run(started) } = {},
   ): Promise<void> {
     await stop(id, { isCrash });
     const member = await cluster.recreate(id, { ...options(id, clock, next), ...own }, isWiped ? storage() : undefined);
-    await run(member.node.start());
+    await start(member.node.start());
     await clock.advance(2500);
   }
   for (const id of ids) {
