@@ -2,7 +2,7 @@ import type { Codec } from '../state-machine.js';
 
 /**
  * What a node or a server can do with a definition's codec to avoid validating a value twice. Each function gives the same bytes as
- * `encode`, or returns undefined if `encode` has to decide. A value that it accepts is only a few dozen levels deep.
+ * `encode`, or returns undefined if `encode` has to decide. A value that it accepts is too shallow to overflow the stack.
  */
 export interface Shortcuts {
   /** Decodes a command, and encodes it again. */

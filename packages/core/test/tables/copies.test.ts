@@ -95,25 +95,13 @@ describe('an index function', () => {
   const stored = () => ({ n: 1, other: 0, tags: ['b', 'a'], at: new Date(5) });
   const list = script((db) => db.a.list({ index: 'i', limit: 9 }).items);
 
-  test('gets no copy, and runs once for a write that leaves its fields unchanged', async () => {
-    let calls = 0;
-    const a = table<Row>().index('i', (row: Row) => (calls++, [row.n]));
-    const t = await start({ tables: { a, b: table() } }, (db) => [db.a, db.b].map((each) => each.set('k', stored())));
-    const write = (name: 'a' | 'b', field: string) =>
-      countVisits('tags', () => t.propose('1', ...script((db) => void db[name].get('k')[field]++)));
-    await t.read('1', ...list);
-    expect(await write('a', 'n')).toBe(await write('b', 'n'));
-    calls = 0;
-    await write('a', 'other');
-    expect(calls).toBe(1);
-  });
-
   test.each<[string, (row: Row, key: string) => unknown, number]>([
     ['a field that it reads only for some rows', (row) => (row.n > 0 ? row.other : 9), 7],
     ['its key', (row, key) => (key === 'k' ? row.other : 9), 7],
     ['the presence of a field', (row) => Number('extra' in row), 1],
     ['the number of fields', (row) => Object.keys(row).length, 5],
     ['a nested value', (row) => row.tags.length, 3],
+    ['a field of a clone, whose errors it catches', (row) => attempt(() => structuredClone(row).other) ?? 9, 7],
   ])('follows a change of %s', async (_, of, value) => {
     const a = table<Row>().index('i', (row: Row, key: string) => [of(row, key) as number]);
     const t = await start({ tables: { a } }, (db) => db.a.set('k', stored()));

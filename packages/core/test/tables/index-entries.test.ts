@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { seed } from '../../../../tests/support/seed.js';
 import { IndexEntries } from '../../src/definitions/tables/index-entries.js';
+import { PositionPage } from '../../src/definitions/tables/position-page.js';
 import { seededRandom } from '../../src/index.js';
 
 const characters = ['', '\0', 'a', 'b', '\x7f', '\xfe', '\xff', '\u0100', '\u01ff', '\ud83d', '😀', '\ufeff', '\uff00'];
@@ -34,4 +35,20 @@ test(`positions keep their characters and their order while pages split and merg
     for (const position of model) if (random() >= keptShare) step(position, false);
     expectRange('', END);
   }
+});
+
+test('no page keeps the space of a long position that has been deleted', () => {
+  const entries = new IndexEntries();
+  const positions = Array.from({ length: 5000 }, (_, n) => `position ${n}`);
+  for (const position of positions) entries.add(position);
+  for (let n = 0; n < 5000; n += 50) {
+    const long = positions[n] + 'x'.repeat(100_000);
+    entries.add(long);
+    entries.delete(long);
+  }
+  const search = vi.spyOn(PositionPage.prototype, 'search');
+  onTestFinished(() => search.mockRestore());
+  for (const position of positions) entries.count(position, position);
+  const pages = new Set(search.mock.contexts as PositionPage[]);
+  expect(Math.max(...pages.values().map(({ capacity }) => capacity))).toBeLessThan(20_000);
 });

@@ -11,9 +11,10 @@ import { isReachable, wakeGroup } from './quiescence.js';
 const HANDOVER_PAUSE = 4;
 
 /** Records when the host started waiting for the current batch or restore. `since` is Infinity if it is not waiting. */
-export function recordApplyWait(state: RaftState, since: number): void {
+export function recordApplyWait(state: RaftState, since: number, isRebuilding: boolean): void {
   const { apply, now, options } = state;
   const { max } = options.electionTimeoutMs;
+  apply.isRebuilding = isRebuilding;
   // Followers start a batch slightly later than their leader. They report that they are slow after half the time, so
   // the leader already knows when it stalls on the same batch. The report outlasts the gap between two slow batches.
   if (now - since >= max / 2) apply.slowUntil = now + max;
@@ -25,7 +26,7 @@ export function recordApplyWait(state: RaftState, since: number): void {
   if (isStalled && state.isLeader()) wakeGroup(state);
 }
 
-export const isApplySlow = ({ apply, now }: RaftState): boolean => now < apply.slowUntil;
+export const isApplySlow = ({ apply, now }: RaftState): boolean => now < apply.slowUntil || apply.isRebuilding;
 
 /**
  * The voter that a stalled leader should try to hand over to now, if any. `healthy` is the best voter that reports

@@ -11,9 +11,9 @@ import { hasCaughtUp } from '../followers.js';
 /** How many times a node with priority 0 asks for a leader before it campaigns. This takes four election timeouts. */
 const LEADER_QUERIES = 2;
 
-/** A node whose state machine is stalled behaves as if its priority were 0. */
+/** A node whose state machine is stalled or rebuilding behaves as if its priority were 0. */
 export function leavesCampaignToOthers({ apply, attempts, options }: RaftState): boolean {
-  return (options.priority === 0 || apply.isStalled) && attempts.leaderQueries < LEADER_QUERIES;
+  return (options.priority === 0 || apply.isStalled || apply.isRebuilding) && attempts.leaderQueries < LEADER_QUERIES;
 }
 
 /**

@@ -39,6 +39,8 @@ export class IndexEntries {
     const number = pageOf(this.#bounds, position);
     const page = this.#pages[number]!;
     if (!page.delete(position)) return false;
+    // The page has held a long position.
+    if (page.capacity > 2 * Math.max(page.size, MAX_PAGE_BYTES)) this.#pages[number] = page.slice(0, page.count, 0);
     if (page.size > MAX_PAGE_BYTES / 4 || this.#bounds.length === 0) return true;
     const first = Math.max(0, number - 1);
     const [left, right] = [this.#pages[first]!, this.#pages[first + 1]!];

@@ -31,6 +31,10 @@ export class PositionPage {
     return this.#sizeOf(0, this.count);
   }
 
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
   #sizeOf(from: number, to: number): number {
     return this.#offsetOf(to) - this.#offsetOf(from) + OFFSET_BYTES * (to - from);
   }

@@ -12,7 +12,7 @@ const ROWS = 200;
 const first = (db: Db) => keysOf(db.a.list({ index: 'n', limit: 2 }));
 
 /** Restarts a member from a snapshot. Its indexes take 4 s to build, during which the clock advances by 2.5 s. */
-async function restarted(ids: string[], next = (previous: Release, _slow: IndexFunction) => previous) {
+async function restarted(ids: string[], next = (previous: Release, _slow: IndexFunction) => previous, own = {}) {
   let isSlow = false;
   const id = ids.at(-1)!;
   const slow: IndexFunction = (row) => {
@@ -27,7 +27,7 @@ async function restarted(ids: string[], next = (previous: Release, _slow: IndexF
   await t.run(t.node(id).snapshot());
   isSlow = true;
   let started!: ReturnType<typeof watch>;
-  await t.restart(id, next(release, slow), { start: (call) => void (started = watch(call)) });
+  await t.restart(id, next(release, slow), { own, start: (call) => void (started = watch(call)) });
   return { ...t, started };
 }
 
@@ -49,6 +49,26 @@ test('a restarted member completes a quorum and applies entries, but is not read
   expect(seen).toEqual([['k199', 'k1']]);
   expect(t.started.end).not.toBe('hanging');
   await t.expectHealthy();
+});
+
+test('a member with the highest priority takes over only when it has its indexes', async () => {
+  const t = await restarted(['1', '2', '3'], undefined, { priority: 2 });
+  await t.clock.until(() => t.node('3').status().role === 'leader', 'it leads', 60_000);
+  expect(t.node('3').status().rebuildsIndexes).toBeUndefined();
+});
+
+test('a stopping leader hands over to a member that has its indexes', async () => {
+  const t = await restarted(['1', '2', '3'], undefined, { priority: 2 });
+  await t.stop('1');
+  await t.clock.until(() => ['2', '3'].some((id) => t.node(id).status().role === 'leader'), 'another member leads');
+  expect([t.leader(), t.node('3').status().rebuildsIndexes]).toEqual(['2', true]);
+});
+
+test('a stop during the build fails the start', async () => {
+  const t = await restarted(['1', '2']);
+  await t.stop('2');
+  await t.clock.advance(100);
+  expect(t.started.end).toBe('RAFT_NODE_STOPPED');
 });
 
 test('a leader enforces a unique index that it is still building', async () => {

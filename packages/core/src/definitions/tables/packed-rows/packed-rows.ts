@@ -237,7 +237,7 @@ export class PackedRows extends SortedPages<Slot> {
     }
   }
 
-  /** Packs those of the rows that are worth it and still in the page, and frees the space of unused records. */
+  /** Packs the rows that are worth it and still in the page, and frees the space of unused records. */
   #pack(page: RecordPage<TableRow>, candidates: readonly Candidate[]): void {
     const cold: Candidate[] = [];
     let bytes = 0;
