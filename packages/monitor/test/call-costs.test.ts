@@ -17,6 +17,8 @@ async function start(commands: readonly string[], queries: readonly string[]) {
     id: '1',
     bootstrap: { 1: '1' },
     clock: { ...clock, now: () => clock.now() + spentMs },
+    // A fractional election time would make the durations inexact.
+    random: () => 0,
     transport,
     storage: memoryStorage(),
     stateMachine: defineStateMachine({ initial: {}, commands: functionsOf(commands), queries: functionsOf(queries) })(),

@@ -5,7 +5,7 @@ import type { EnqueueOptions } from './queue/enqueue.js';
 import type { Changed, TaskStats } from './queue/operations.js';
 import type { QueueTables, TaskRow, TaskState } from './queue/rows.js';
 import type { Sync, Synced } from './queue/sync.js';
-import type { App, Worker, WorkOptions } from './worker.js';
+import type { Worker, WorkOptions } from './worker.js';
 
 type PayloadOf<Of extends Kinds[string]> = NonNullable<Of['types']>['payload'];
 type ResultOf<Of extends Kinds[string]> = NonNullable<Of['types']>['result'];
@@ -14,6 +14,8 @@ type RowOf<Of extends Kinds> = { [Kind in keyof Of]: TaskRow<Kind, PayloadOf<Of[
 type HasTasks = { readonly tasks: object };
 /** Puts the compiler's error on a short argument, because the types of `db` and `app` fill a screen. */
 type Needs<Given, Wanted, Valid, Message> = [Given] extends [Wanted] ? Valid : Message;
+// eslint-disable-next-line typescript/no-explicit-any -- only the command's name matters.
+type CanWork = { propose: (call: readonly ['syncTasks', any]) => unknown; subscribe: unknown };
 type InCommand<Db, Valid> = Needs<
   Db,
   { tasks: { insert: unknown } },
@@ -80,7 +82,7 @@ export interface Tasks<Of extends Kinds> {
   /** Starts a worker. `app` is a node, the result of `connect()`, or `cluster.app`. */
   work<Given>(
     app: Given,
-    handlers: Needs<Given, App, Handlers<Of>, 'app needs queue.commands and queue.queries'>,
+    handlers: Needs<Given, CanWork, Handlers<Of>, 'app needs queue.commands and queue.queries'>,
     options?: WorkOptions,
   ): Worker;
   /** For `testStateMachine`: runs tasks one by one until none is ready, and returns the number of attempts. */
