@@ -15,7 +15,7 @@ type HasTasks = { readonly tasks: object };
 /** Puts the compiler's error on a short argument, because the types of `db` and `app` fill a screen. */
 type Needs<Given, Wanted, Valid, Message> = [Given] extends [Wanted] ? Valid : Message;
 // eslint-disable-next-line typescript/no-explicit-any -- only the command's name matters.
-type CanWork = { propose: (call: readonly ['syncTasks', any]) => unknown; subscribe: unknown };
+type CanWork = { propose: (call: readonly ['syncTasks', any]) => Promise<{ hasMore: boolean }>; subscribe: unknown };
 type InCommand<Db, Valid> = Needs<
   Db,
   { tasks: { insert: unknown } },
