@@ -88,6 +88,16 @@ describe('a follow-up', () => {
     expect([await ended(), await run()]).toEqual([['dead a'], []]);
   });
 
+  it('of a dead task cannot change the payload of its retry', async () => {
+    const dead = (db: Any, payload: Any) => record(db, 'dead', payload.items.pop());
+    const { add, app, ended, run } = startQueue({ followUps: { dead } });
+    await add({ items: [1, 2] });
+    await run(() => fail(new TaskError('no', { retry: false })));
+    await app.propose(['retryTasks', 'job']);
+    expect([await ended(), await run()]).toEqual([['dead 2'], [{ items: [1, 2] }]]);
+    expect(await app.read(['stored'])).toEqual([]);
+  });
+
   it('gets the time, and can enqueue', async () => {
     const queue = startQueue({
       followUps: {

@@ -86,17 +86,26 @@ function finish(db: Db, known: Known, id: string, row: TaskRow, success = row.su
     delete row.turn;
   }
   const followUp = success === undefined ? kind.dead : kind.done;
-  const returned = followUp?.call(contextOf(db), db, row.payload, success ? resultOf(success) : row.error);
+  // A dead task keeps its row, so its follow-up must not change the payload in place.
+  const payload = success === undefined && followUp ? copyOfPayload(db, row) : row.payload;
+  const returned = followUp?.call(contextOf(db), db, payload, success ? resultOf(success) : row.error);
   if (typeof (returned as PromiseLike<unknown> | undefined)?.then !== 'function') return;
   Promise.resolve(returned).catch(() => 'reported below');
   throw new TypeError(`a follow-up of ${row.kind} returned a promise, but must be synchronous`);
+}
+
+/** `set` copies with the definition's codec, and a row that the same command deletes is never stored. */
+function copyOfPayload(db: Db, row: TaskRow): unknown {
+  const { payload } = db.tasks.set('', { ...row });
+  db.tasks.delete('');
+  return payload;
 }
 
 /** In place of an object that could not be stored, `done` gets one that throws when it is used. Most such follow-ups ignore it. */
 function resultOf({ lost, result }: NonNullable<TaskRow['success']>): unknown {
   if (lost === undefined) return result;
   const fail = (): never => {
-    throw new Error('the task has succeeded, but its result could not be stored; change done, or cancel the task');
+    throw new Error('the task has succeeded, but its result could not be stored; cancel the task');
   };
   return lost === 'object' ? new Proxy({}, new Proxy({}, { get: fail })) : fail();
 }
