@@ -58,7 +58,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
         {
           name: 'requests',
           test: matches(
-            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/(uuid|version-pairs)|util\/remedies|instruments\/heap|monitor\/src\/(host|readiness))\.ts$/,
+            /\/(service\/src\/(wire\/(request|response)|server\/(context|call-queue))|kv\/src\/(limits|wire\/command|server\/watch-scans)|extensions\/\w+\/(uuid|version-pairs)|util\/remedies|instruments\/heap|monitor\/src\/(host|readiness))\.ts$/,
           ),
         },
         // The server checks its addresses at startup, and the transports, which load on demand, use the same modules.

@@ -44,8 +44,12 @@ it.each([`${core}/README.md`, 'docs/internals/write-path.md', 'docs/internals/ad
   },
 );
 
-it("the core's README lists every extension", () => {
+it("the core's README lists every extension under its folder", () => {
   const files = repositoryFiles().filter((path) => path.startsWith(`${core}/extensions/`));
-  const listed = read(`${core}/README.md`).match(/(?<=^\| `)[\w-]+\.ts/gm) ?? [];
-  expect(listed.toSorted()).toEqual(files.map((path) => posix.basename(path)).toSorted());
+  const listed = read(`${core}/README.md`)
+    .matchAll(/^### `(\w+)`([^#]+)/gm)
+    .flatMap(([, folder, section = '']) =>
+      section.match(/(?<=^\| `)[\w-]+\.ts/gm)!.map((name) => `${core}/extensions/${folder}/${name}`),
+    );
+  expect([...listed].toSorted()).toEqual(files.toSorted());
 });

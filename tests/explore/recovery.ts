@@ -1,6 +1,6 @@
 import type { NodeId } from '@raft/core';
 import { membersOf } from '../../packages/core/src/consensus/configuration.js';
-import { ownVerification } from '../../packages/core/src/consensus/extensions/unverified-stores.js';
+import { ownVerification } from '../../packages/core/src/consensus/extensions/safety/unverified-stores.js';
 import { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { describeServer } from './describe.js';
 import { write } from './events.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bootstrapConfiguration, decodeConfiguration, encodeConfiguration } from '../src/consensus/configuration.js';
-import { encodeRecoveryEntry, resumeIndexOf } from '../src/consensus/extensions/recovery.js';
+import { encodeRecoveryEntry, resumeIndexOf } from '../src/consensus/extensions/safety/recovery.js';
 
 const configuration = bootstrapConfiguration({ 1: 'a', 2: 'b' });
 const wallNow = Date.UTC(2030, 0);

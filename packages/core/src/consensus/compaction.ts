@@ -98,7 +98,7 @@ function release(state: RaftState, id: NodeId, progress: Progress, why: Laggard[
  * The first entry that a follower can get without a snapshot. Founders write entry 1 themselves, so a follower that lacks
  * it has started empty, without the data that the founders may have imported. With `avoidsReplay`, a follower
  * also gets no entries from before the leader's start, which may have been applied by older code. A leader that has lost
- * its snapshot sends them anyway, because it has nothing else to send (`extensions/blocked-candidate.ts`).
+ * its snapshot sends them anyway, because it has nothing else to send (`extensions/availability/blocked-candidate.ts`).
  */
 export function firstSendableIndex(
   { configuration, log, needsSnapshot, options, startIndex }: RaftState,

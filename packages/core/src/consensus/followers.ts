@@ -1,8 +1,8 @@
 import type { NodeId } from '../types.js';
 import { membersOf } from './configuration.js';
-import { isReachable } from './extensions/quiescence.js';
-import { compareStore, storeOf, storeStatus } from './extensions/store-identity.js';
-import { isUnverified, verifiedValue } from './extensions/unverified-stores.js';
+import { isReachable } from './extensions/availability/quiescence.js';
+import { compareStore, storeOf, storeStatus } from './extensions/safety/store-identity.js';
+import { isUnverified, verifiedValue } from './extensions/safety/unverified-stores.js';
 import { Progress } from './progress.js';
 import { quorumValue } from './quorum.js';
 import type { Leader } from './state.js';

@@ -2,8 +2,8 @@ import type { InstallSnapshot, InstallSnapshotResponse } from '../messages.js';
 import type { LogIndex, NodeId, SnapshotMeta, Term } from '../types.js';
 import { caughtUp, compact, requestSnapshot } from './compaction.js';
 import { stepDown, recognizeLeader } from './election.js';
-import { wakeGroup } from './extensions/quiescence.js';
-import { recordContact } from './extensions/store-identity.js';
+import { wakeGroup } from './extensions/availability/quiescence.js';
+import { recordContact } from './extensions/safety/store-identity.js';
 import { completeReads } from './read-index.js';
 import { assertCommitted, updateMatchIndex } from './replication.js';
 import type { RaftState } from './state.js';
@@ -70,7 +70,7 @@ export function snapshotInstalled(state: RaftState, meta: SnapshotMeta): void {
   } else if (meta.index > log.commitIndex) {
     // 7. Discard the entire log. Only a snapshot past the commit index can conflict, because committed entries match
     //    every snapshot. Drop uncommitted configurations first, so that the snapshot's configuration does not inherit
-    //    their cluster UUID (`extensions/cluster-uuid.ts`).
+    //    their cluster UUID (`extensions/safety/cluster-uuid.ts`).
     // 8. Load the snapshot's cluster configuration.
     state.configurations.truncate(log.commitIndex + 1);
     log.reset({ index: meta.index, term: meta.term });

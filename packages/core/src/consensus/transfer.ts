@@ -2,10 +2,10 @@ import type { TimeoutNow } from '../messages.js';
 import type { NodeId } from '../types.js';
 import type { ChangeRejection } from './effects.js';
 import { stepDown, campaignImmediately } from './election.js';
-import { handoverTarget } from './extensions/apply-health.js';
-import { preferredLeader } from './extensions/priority.js';
-import { isReachable } from './extensions/quiescence.js';
-import { isSoleVoter } from './extensions/sole-voter.js';
+import { handoverTarget } from './extensions/availability/apply-health.js';
+import { preferredLeader } from './extensions/availability/priority.js';
+import { isReachable } from './extensions/availability/quiescence.js';
+import { isSoleVoter } from './extensions/shortcuts/sole-voter.js';
 import type { Progress } from './progress.js';
 import { quorumValue } from './quorum.js';
 import type { Leader, RaftState, Transfer } from './state.js';
@@ -97,7 +97,7 @@ export function transferIfStalled(state: Leader): void {
   if (target !== undefined) begin(state, target, { isRequested: false, mustStepDown: false });
 }
 
-/** A node that has lost its snapshot leads only until another voter has its log (`extensions/blocked-candidate.ts`). */
+/** A node that has lost its snapshot leads only until another voter has its log (`extensions/availability/blocked-candidate.ts`). */
 export function transferForSnapshot(state: Leader): void {
   if (state.transfer !== undefined || state.blockedCandidate === undefined) return;
   begin(state, state.blockedCandidate, { isRequested: false, mustStepDown: true, acceptsAnyVoter: true });

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import type { CommandVersions, NodeId } from '../../src/index.js';
-import { versionPair } from '../../src/consensus/extensions/version-pairs.js';
+import { versionPair } from '../../src/consensus/extensions/safety/version-pairs.js';
 import { testCluster } from './support/cluster.js';
 import type { TestCluster } from './support/cluster.js';
 import { watch } from './support/outcome.js';

@@ -2,7 +2,7 @@ import type { Raft } from '../../consensus/raft.js';
 import type { CommandVersionError } from '../../errors.js';
 import { EntryType } from '../../types.js';
 import type { Configuration, LogIndex, NodeId, Term } from '../../types.js';
-import { coveringVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
+import { coveringVersion, supportsVersion } from '../../consensus/extensions/safety/version-pairs.js';
 import { blockedCommands, commandBlockedError } from './command-names.js';
 import type { Blocked } from './command-names.js';
 import { isSupportedByAll, versionNotEnabledError } from './command-versions.js';

@@ -3,7 +3,7 @@ import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { CommandVersions } from '../../state-machine.js';
 import type { Configuration, NodeId } from '../../types.js';
-import { describeVersion, secondVersion, supportsVersion } from '../../consensus/extensions/version-pairs.js';
+import { describeVersion, secondVersion, supportsVersion } from '../../consensus/extensions/safety/version-pairs.js';
 
 /** Returns the version of a command. Throws {@link CommandVersionError} if this node does not support it. */
 export function commandVersionOf<Command>(command: Command, versions: CommandVersions<Command> | undefined): number {

@@ -9,7 +9,7 @@ interface OversizedEntryHost {
 }
 
 /**
- * Handles an entry that the transport drops for its size (`consensus/extensions/large-entries.ts`). A snapshot can replace an
+ * Handles an entry that the transport drops for its size (`consensus/extensions/availability/large-entries.ts`). A snapshot can replace an
  * applied entry, unless the application has turned snapshots off. Otherwise, if replication has stalled, another leader may
  * have to remove the entry.
  *

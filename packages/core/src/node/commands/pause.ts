@@ -1,5 +1,5 @@
-import { timeOf } from '../../consensus/extensions/log-time.js';
-import { switchKindOf } from '../../consensus/extensions/version-switch.js';
+import { timeOf } from '../../consensus/extensions/safety/log-time.js';
+import { switchKindOf } from '../../consensus/extensions/safety/version-switch.js';
 import { EntryType } from '../../types.js';
 import type { Entry } from '../../types.js';
 import { commandOf } from '../sessions/entries.js';

@@ -1,5 +1,5 @@
 import { membersOf } from '../../consensus/configuration.js';
-import type { MeasuredCommand } from '../../consensus/extensions/forwarding.js';
+import type { MeasuredCommand } from '../../consensus/extensions/safety/forwarding.js';
 import { quorumValue } from '../../consensus/quorum.js';
 import type { Raft } from '../../consensus/raft.js';
 import { InvalidArgumentError } from '../../errors.js';

@@ -1,5 +1,5 @@
 import { decodeConfiguration } from '../../consensus/configuration.js';
-import { switchKindOf, switchRowsOf } from '../../consensus/extensions/version-switch.js';
+import { switchKindOf, switchRowsOf } from '../../consensus/extensions/safety/version-switch.js';
 import type { Raft } from '../../consensus/raft.js';
 import type { InvalidArgumentError } from '../../errors.js';
 import type { Configuration, Entry, NodeId } from '../../types.js';

@@ -1,6 +1,6 @@
 import { ConfigurationLog } from '../../consensus/configuration-log.js';
 import { InvalidArgumentError, StorageError } from '../../errors.js';
-import { resumeIndexOf } from '../../consensus/extensions/recovery.js';
+import { resumeIndexOf } from '../../consensus/extensions/safety/recovery.js';
 import type { Restored } from '../../storage.js';
 import type { LogIndex } from '../../types.js';
 import { replayLog } from '../commands/replay.js';

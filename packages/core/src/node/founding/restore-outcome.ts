@@ -1,5 +1,5 @@
 import type { Timer } from '../../clock.js';
-import { isFromBackup } from '../../consensus/extensions/uuid.js';
+import { isFromBackup } from '../../consensus/extensions/helpers/uuid.js';
 import type { RaftStatus } from '../../consensus/status.js';
 import { restoreRemedy } from '../../util/remedies.js';
 import { describeThrown } from '../../util/thrown.js';

@@ -1,6 +1,6 @@
 import { captureContext, type InContext } from '../../util/async-context.js';
 import type { Clock } from '../../clock.js';
-import type { JobActivity } from '../../consensus/extensions/state.js';
+import type { JobActivity } from '../../consensus/extensions/helpers/state.js';
 import type { Raft } from '../../consensus/raft.js';
 import { AbortedError, RaftError } from '../../errors.js';
 import type { JobContext } from '../../job.js';
@@ -51,7 +51,7 @@ interface Run {
 
 /**
  * Runs the jobs of `RaftNode.whileLeader` while the node holds the leader lease. The rules that keep a successor out in
- * the meantime are in `consensus/extensions/leader-jobs.ts`.
+ * the meantime are in `consensus/extensions/safety/leader-jobs.ts`.
  *
  * A run's fencing token is the applied index at its start. That entry is committed in this leader's term, so every later
  * leader starts at a higher index. Unlike terms, indexes also keep increasing after a restore from backup.

@@ -4,7 +4,7 @@ import type { LogIndex } from '../../types.js';
 export const MAX_STEP_BACK_MS = 5000;
 
 /**
- * The leader's time as of each log index (`consensus/extensions/log-time.ts`). It is part of the replicated state.
+ * The leader's time as of each log index (`consensus/extensions/safety/log-time.ts`). It is part of the replicated state.
  *
  * The node records the time entries of a batch, and the definition looks them up by index. Ending the batch at each time
  * entry would be simpler, but would give an asynchronous wrapper only a millisecond of commands per call.
