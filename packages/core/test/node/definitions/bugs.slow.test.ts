@@ -101,7 +101,7 @@ describe.each([
     expect(ids.map(countOf).filter(Boolean)).toEqual(Array.from({ length: runners }, () => 20));
     expect(reports()).toHaveLength(runners);
     expect(reports()[0]).toMatchObject({
-      message: expect.stringMatching(/^the command charge threw a TypeError.* at creditsOf \(.*bugs\.test\.ts:\d+/),
+      message: expect.stringMatching(/^the command charge threw a TypeError.* at creditsOf \(.*bugs\.slow\.test\.ts:\d+/),
       fields: { command: 'charge', errorClass: 'TypeError' },
     });
     await t.clock.advance(60_000);
@@ -133,7 +133,7 @@ describe.each([
     Error.stackTraceLimit = 50;
     await start(release);
     for (const name of Object.keys(bugs)) await callBoth(name, `a\n    at ${SECRET}:1:1\n    at b`);
-    expect(reports()[0]!.message).toContain('bugs.test.ts');
+    expect(reports()[0]!.message).toContain('bugs.slow.test.ts');
     expect(JSON.stringify(records)).not.toContain(SECRET);
   });
 
@@ -167,7 +167,7 @@ describe.each(['rows', 'commands'])('with tables that log %s', (replicate) => {
     await expect(t.propose('1', ...script(code))).rejects.toMatchObject({ code: 'RAFT_COMMAND_REJECTED' });
     const message = expect.stringContaining(`the command run threw an InvalidArgumentError for ${problem}`);
     expect([countOf('1'), reports()]).toMatchObject([1, [{ message, fields: { errorClass: 'InvalidArgumentError' } }]]);
-    expect((reports()[0]!.fields!['frames'] as string[])[0]).toContain('bugs.test.ts');
+    expect((reports()[0]!.fields!['frames'] as string[])[0]).toContain('bugs.slow.test.ts');
     expect(JSON.stringify(records)).not.toContain(SECRET);
   });
 
