@@ -22,15 +22,7 @@ const background = [
   'tests/{explore,fuzz,simulate}/*.{slow,long}.test.ts',
   'tests/process/tools/simulators.slow.test.ts',
 ];
-// Each of these keeps two cores busy with processes that must meet the default timeouts.
-const alone = [
-  'packages/embedded/test/shared/pm2.long.test.ts',
-  'tests/process/failures/{deploys,viewers}.long.test.ts',
-  'tests/process/full-disk/*.long.test.ts',
-];
-// This one runs the build, which other tests must not see half written.
-alone.push('apps/dashboard/test/site.long.test.ts');
-const scheduledApart = [...configDefaults.exclude, ...background, ...alone];
+const scheduledApart = [...configDefaults.exclude, ...background];
 const exclude = [...scheduledApart, `${commands}/*.{slow,long}.test.ts`, contract];
 // Most tests end before inlining pays off. Without it, they need about a tenth less CPU time.
 const execArgv = ['--no-turbo-inlining'];
@@ -94,7 +86,6 @@ export default defineConfig({
           testTimeout: isLong ? 10_800_000 : 600_000,
         },
       },
-      { ...fromSource, test: { name: 'alone', include: alone, maxWorkers: 1, sequence: { groupOrder: 1 } } },
       {
         ...fromSource,
         test: {

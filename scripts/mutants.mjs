@@ -25,6 +25,7 @@ import { build } from './build.mjs';
 import { gateTestsOf, mutants, packageOf, problemsOf } from './mutants-list.mjs';
 import { sampleMutants } from './mutants-sample.mjs';
 import { root } from './packages.mjs';
+import { needsBuild } from './test-run/needs-build.mjs';
 
 /** @import { Mutant } from './mutants-list.mjs' */
 
@@ -160,11 +161,11 @@ function examine(mutant) {
   const quick = files.filter((file) => !slow.includes(file));
   // Quick tests run from the sources and need no build.
   let failure = runTests(quick, mutant.title);
-  const needsBuild = failure === undefined && slow.length > 0;
-  if (needsBuild) compile(mutant);
+  const compiles = failure === undefined && needsBuild(slow);
+  if (compiles) compile(mutant);
   failure ??= runTests(slow, mutant.title);
   writeFileSync(path, original);
-  if (needsBuild) compile(mutant);
+  if (compiles) compile(mutant);
   if (failure !== undefined) verify(failure, mutant.title);
   return failure?.what;
 }

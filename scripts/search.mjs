@@ -1,9 +1,15 @@
 // Tries new seeds in every simulator and random test for a given time: pnpm test:search --help
-import { join } from 'node:path';
-import { repositoryFiles, usesSeed } from './files.mjs';
+import { matchesGlob } from 'node:path/posix';
+import { repositoryFiles } from './files.mjs';
 import { importSimulator } from './import-simulator.mjs';
-import { root } from './packages.mjs';
 
-const testFiles = repositoryFiles().filter((path) => path.endsWith('.test.ts') && usesSeed(join(root, path)));
+/** Where the random tests are. A file that ignores the seed only repeats its usual run. */
+const searched = [
+  '{packages/{archive,core,etcd,kv,net,service,storage-*,testkit,transport-*},proto}/test/**/*.test.ts',
+  'tests/{cluster/backends,explore,fuzz,process/full-disk,simulate}/*.test.ts',
+  'tests/cluster/**/{random-corruption,resets,size-limits,values}.*',
+  'tests/process/**/{deploys,exactly-once,faulty-migration,ordinary-values,repair}.*.test.ts',
+];
+const testFiles = repositoryFiles().filter((path) => searched.some((glob) => matchesGlob(path, glob)));
 const { main } = await importSimulator('search');
 process.exitCode = await main(process.argv.slice(2), testFiles.toSorted());

@@ -8,12 +8,19 @@ on:
 concurrency: release
 
 permissions:
-  contents: write
-  pull-requests: write
-  id-token: write # for trusted publishing and provenance
+  contents: read
 
 jobs:
+  # Both jobs check out the commit that was pushed. A flaky test or an unexpected skip fails this one.
+  long:
+    uses: ./.github/workflows/long.yml
+
   release:
+    needs: long
+    permissions:
+      contents: write
+      pull-requests: write
+      id-token: write # for trusted publishing and provenance
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
@@ -26,8 +33,6 @@ jobs:
       - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
       - run: .ci/run
-      # The merge gate leaves out this check of the tarballs.
-      - run: pnpm exec node scripts/check-packages.mjs
       # Optional: for packages without a trusted publisher. `registry-url` of setup-node would also configure a missing token.
       - name: Store the npm token
         run: |

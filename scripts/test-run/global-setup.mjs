@@ -1,18 +1,12 @@
-// Vitest's global setup. Most tests import the sources, so it builds only if a selected test can reach the build.
+// Vitest's global setup. It builds only if a selected test can reach the build.
 import { build } from '../build.mjs';
-import { occursInTests } from '../files.mjs';
+import { repositoryPath } from '../files.mjs';
 import { root } from '../packages.mjs';
-
-/** Other processes, threads and bundlers resolve packages to their build. */
-const usesBuild = /node:child_process|node:worker_threads|node:cluster|'rolldown'|\bdist\b/;
+import { needsBuild } from './needs-build.mjs';
 
 /** @param {import('vitest/node').TestProject} project */
 export function setup({ vitest }) {
-  const files = vitest.state.getPaths();
-  const built = vitest.projects.filter(({ name }) => name.startsWith('built'));
-  const isNeeded =
-    files.some((file) => built.some((project) => project.matchesTestGlob(file))) || occursInTests(usesBuild, files);
-  if (!isNeeded) return;
+  if (!needsBuild(vitest.state.getPaths().map(repositoryPath))) return;
   if (!build({ quiet: true })) throw new Error('cannot run the tests: the build failed');
   process.env['BUILT_FOR_TESTS'] = root;
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
 
 const minCostMs = 1000;
@@ -30,17 +30,19 @@ const cpuTimesOf = (module: TestModule): Cost[] =>
   }));
 
 /**
- * Prints where the time of a run went. After a whole run of the long tier, it also writes each file's duration to
+ * Prints where the time of a run went. After a whole job of the long tier, it also adds each file's duration to
  * `reports/durations.json`, in the format of `tests/durations.json`.
  */
 export default class CostReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const files = modules.map(durationOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const files = modules.map(durationOf);
     printHighest(modules.flatMap(cpuTimesOf), 20, (sum) => `The tests used ${sum} of CPU time. The most expensive:`);
     printHighest(files, 10, (sum) => `The durations of the files add up to ${sum}. The slowest:`);
     if (process.env['RAFT_RECORD_DURATIONS'] !== '1') return;
-    const durations = Object.fromEntries(files.map(({ name, ms }) => [name, Math.ceil(ms / 1000)]));
+    const record = new URL('durations.json', reports);
+    const durations: Record<string, number> = existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : {};
+    for (const { name, ms } of files) durations[name] = Math.ceil(ms / 1000);
     mkdirSync(reports, { recursive: true });
-    writeFileSync(new URL('durations.json', reports), `${JSON.stringify(durations, undefined, 2)}\n`);
+    writeFileSync(record, `${JSON.stringify(durations, Object.keys(durations).toSorted(), 2)}\n`);
   }
 }

@@ -29,7 +29,7 @@ function fail(): never {
   throw Object.assign(new Error('outer', { cause: new TypeError('inner') }), { code: 'E_OUTER' });
 }
 
-const stack = expect.stringContaining('pino.test.ts') as unknown;
+const stack = expect.stringContaining('pino.slow.test.ts') as unknown;
 const printed = { message: 'outer', code: 'E_OUTER', stack, cause: { type: 'TypeError', message: 'inner', stack } };
 
 describe('pino prints the message, code, stack and cause of an error', () => {

@@ -1,0 +1,100 @@
+import { matchesGlob } from 'node:path/posix';
+
+/**
+ * @typedef {object} Job
+ * @property {boolean} isSerial Runs one file at a time, because its tests have real timeouts.
+ * @property {string[]} folders Where its `*.long.test.ts` files are. The first job that matches a file takes it.
+ * @property {string[]} larger The files of the gate that it runs again, at a larger size or in more modes.
+ */
+
+/**
+ * The parts of the long tier.
+ * @type {Record<string, Job>}
+ */
+export const jobs = {
+  // Virtual time, models and injected disk faults. The results do not depend on the machine's speed.
+  deterministic: {
+    isSerial: false,
+    folders: ['packages/{core,kv,storage-*,testkit}', 'tests/{explore,fuzz,simulate}'],
+    larger: [
+      'apps/dashboard/test/committed-entries.slow.test.ts',
+      'packages/core/test/definitions/deep-values.slow.test.ts',
+      'packages/core/test/definitions/equivalent-paths.slow.test.ts',
+      'packages/core/test/definitions/previous-release.slow.test.ts',
+      'packages/core/test/definitions/random-commands.slow.test.ts',
+      'packages/core/test/definitions/slices.slow.test.ts',
+      'packages/core/test/node/calls/calls-under-faults.slow.test.ts',
+      'packages/core/test/tables/model.slow.test.ts',
+      'packages/core/test/tables/rows/entries.slow.test.ts',
+      'packages/etcd/test/fuzz.slow.test.ts',
+      'packages/kv/test/client/watch-batches.slow.test.ts',
+      'packages/kv/test/json-deploys.slow.test.ts',
+      'packages/kv/test/map.slow.test.ts',
+      'packages/kv/test/store/model.slow.test.ts',
+      'packages/service/test/outbox.slow.test.ts',
+      'packages/storage-file/test/erasure.slow.test.ts',
+      'packages/storage-file/test/io-thread-faults.slow.test.ts',
+      'packages/storage-level/test/table.slow.test.ts',
+      'packages/testkit/test/simulator/own-definition.slow.test.ts',
+      'packages/testkit/test/storage-suite/realistic-input.slow.test.ts',
+      'proto/test/envelope.slow.test.ts',
+      'tests/explore/explore.slow.test.ts',
+      'tests/recorded/ordinary-values.test.ts',
+      'tests/recorded/values.slow.test.ts',
+      'tests/simulate/careless.slow.test.ts',
+      'tests/simulate/deployment-versions.slow.test.ts',
+      'tests/simulate/deployment.slow.test.ts',
+      'tests/simulate/operator.slow.test.ts',
+    ],
+  },
+  // The product as users get it: installed, bundled, copied from the manual, upgraded, and next to other software.
+  packaging: {
+    isSerial: true,
+    folders: [
+      'apps/dashboard',
+      'examples',
+      'packages/etcd',
+      'tests/{docs,platforms,repo}',
+      'tests/process/{packaging,releases,tools}',
+    ],
+    larger: [
+      'tests/docs/application-recipes.slow.test.ts',
+      'tests/docs/server-recipes.slow.test.ts',
+      'tests/docs/table-recipes.slow.test.ts',
+      'tests/process/releases/client-pairings.slow.test.ts',
+      'tests/process/releases/embedded-upgrade.slow.test.ts',
+      'tests/process/releases/mixed-founders.slow.test.ts',
+      'tests/process/releases/move-to-rows.slow.test.ts',
+      'tests/process/releases/tables-previous-release.slow.test.ts',
+      'tests/process/releases/upgrade.slow.test.ts',
+    ],
+  },
+  // Real processes, sockets, disks and clocks.
+  process: {
+    isSerial: true,
+    folders: ['*'],
+    larger: [
+      'apps/client/test/client.slow.test.ts',
+      'packages/adapters/test/sick-instance.slow.test.ts',
+      'packages/embedded/test/contract/*.slow.test.ts',
+      'packages/embedded/test/healing-clients.slow.test.ts',
+      'packages/embedded/test/thread.slow.test.ts',
+      'packages/storage-file/test/lock.slow.test.ts',
+      'tests/cluster/clients/values.slow.test.ts',
+      'tests/cluster/disks/cloned-machine.slow.test.ts',
+    ],
+  },
+};
+
+/**
+ * Returns the name of the job that runs a test file, or undefined if only the gate does.
+ * @param {string} file Relative to the root of the repository.
+ */
+export function jobOf(file) {
+  return Object.keys(jobs).find((name) => {
+    const { folders, larger } = jobs[name];
+    return [...folders.map((folder) => `${folder}/**/*.long.test.ts`), ...larger].some((glob) =>
+      matchesGlob(file, glob),
+    );
+  });
+}
