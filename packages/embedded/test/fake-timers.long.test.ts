@@ -39,7 +39,7 @@ describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (na
   ] as const)('a cluster of %i works if they are enabled %s', async ([size, when]) => {
     const peers = size === 1 ? undefined : await freePeers(size);
     const ids = Object.keys(peers ?? { 1: '' });
-    const directories = await Promise.all(ids.map(temporaryDirectory));
+    const directories = ids.map(() => temporaryDirectory());
     if (when === 'before the import') {
       enable();
       await reloadRealTime();

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
+import type { CleanupContext } from '../../support/cleanup.js';
 import { launch } from './programs.js';
 import type { RunningProgram } from './programs.js';
 
@@ -16,38 +17,40 @@ export const buildah = (...args: string[]): string => execFileSync('buildah', ar
 
 const ip = (line: string): void => void execFileSync('ip', line.split(' '));
 
+let namespaces = 0;
+
 /** Creates an isolated network for the duration of the test, and returns a function that adds a host to it. */
-export function isolatedNetwork(): () => Host {
-  const hub = addNamespace('hub');
+export function isolatedNetwork(context: CleanupContext = { onTestFinished }): () => Host {
+  const hub = addNamespace(context);
   ip(`-n ${hub} link add name hub up type bridge`);
   let count = 0;
   return () => {
     const link = `host${++count}`;
     const address = `10.0.0.${count}`;
-    const namespace = addNamespace(link);
+    const namespace = addNamespace(context);
     ip(`-n ${hub} link add name ${link} up master hub type veth peer name eth0 netns ${namespace}`);
     ip(`-n ${namespace} address add ${address}/24 dev eth0`);
     for (const device of ['lo', 'eth0']) ip(`-n ${namespace} link set ${device} up`);
     return {
       address,
-      start: (...command) => startIn(namespace, command),
+      start: (...command) => startIn(namespace, command, context),
       disconnect: () => ip(`-n ${namespace} link set eth0 down`),
     };
   };
 }
 
-function addNamespace(name: string): string {
-  const namespace = `raft-${process.pid}-${name}`;
+function addNamespace(context: CleanupContext): string {
+  const namespace = `raft-${process.pid}-${++namespaces}`;
   ip(`netns add ${namespace}`);
-  onTestFinished(() => ip(`netns delete ${namespace}`));
+  context.onTestFinished(() => ip(`netns delete ${namespace}`));
   return namespace;
 }
 
-function startIn(namespace: string, command: readonly string[]): RunningProgram {
+function startIn(namespace: string, command: readonly string[], context: CleanupContext): RunningProgram {
   // The kernel kills all processes in a PID namespace when the first one exits.
   const contained = ['unshare', '--pid', '--kill-child', '--mount-proc', 'timeout', '600', ...command];
   const program = launch('nsenter', [`--net=/run/netns/${namespace}`, ...contained], { input: '' });
-  onTestFinished(async () => {
+  context.onTestFinished(async () => {
     program.kill('SIGKILL');
     await program.ended;
   });
