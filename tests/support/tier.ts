@@ -32,3 +32,11 @@ export function shareOf<Mode, const Variant>(mode: Mode, modes: readonly Mode[],
 export function variants<const Variant>(all: readonly Variant[]): readonly Variant[] {
   return isLong ? all : all.slice(0, 1);
 }
+
+/** Whether to register the cases that the gate runs. `pnpm test:long` would only repeat them, unless it is exhaustive. */
+export const runsGateCases: boolean = !isLong || isExhaustive;
+
+/** Returns the first variant of a test in the gate, the others in the long tier, and all with `--exhaustive`. */
+export function dividedVariants<const Variant>(all: readonly Variant[]): readonly Variant[] {
+  return runsGateCases ? variants(all) : all.slice(1);
+}
