@@ -13,10 +13,9 @@ import { runScenario } from './scenario.mjs';
 /** @type {Record<string, string>} */
 const versions = {
   ...JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).devDependencies,
+  ...JSON.parse(readFileSync(join(import.meta.dirname, 'runtimes.json'), 'utf8')),
   '@swc/core': '1.16.32',
   '@swc/jest': '0.2.39',
-  bun: '1.5.0',
-  deno: '2.9.10',
   jest: '30.5.2',
   next: '16.5.3',
   react: '19.3.1',

@@ -54,6 +54,7 @@ export const jobs = {
       'apps/dashboard',
       'examples',
       'packages/etcd',
+      'packages/embedded/test/shared',
       'tests/{docs,platforms,repo}',
       'tests/process/{packaging,releases,tools}',
     ],

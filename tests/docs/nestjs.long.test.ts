@@ -6,7 +6,6 @@ import { launch } from '../process/support/programs.js';
 import { read } from '../repo/files.js';
 import { temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
-import { isLong } from '../support/tier.js';
 import { installFromBuild } from './install.js';
 
 const compilerOptions = {
@@ -27,7 +26,6 @@ test.for([
   'the example works with NestJS $version as $type',
   { timeout: 600_000 },
   async ({ version, type, typescript }, context) => {
-    if (!isLong) context.skip('installs NestJS from npm; use pnpm test:long');
     const cwd = temporaryDirectory();
     const shell = async (command: string): Promise<void> => {
       const { code, stdout, stderr } = await launch('/bin/sh', ['-c', command], { cwd }).ended;

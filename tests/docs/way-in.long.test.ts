@@ -7,7 +7,6 @@ import type { RunningProgram } from '../process/support/programs.js';
 import { read, root } from '../repo/files.js';
 import { stopAfterTest, temporaryDirectory } from '../support/cleanup.js';
 import { freeBasePort } from '../support/ports.js';
-import { isLong } from '../support/tier.js';
 import { blocksOf } from './documents.js';
 
 const pages = ['first-state-machine', 'tables', 'table-recipes', 'running-a-service', 'changing-state-machines'];
@@ -25,8 +24,7 @@ async function stop(programs: readonly RunningProgram[]): Promise<void> {
   for (const { ended } of programs) expect(await ended).toMatchObject({ code: 0 });
 }
 
-test('the tutorials on tables work as typed', { timeout: 900_000 }, async (context) => {
-  if (!isLong) context.skip('packs every package and installs from npm; use pnpm test:long');
+test('the tutorials on tables work as typed', { timeout: 900_000 }, async () => {
   const folder = temporaryDirectory();
   const cwd = join(folder, 'my-app');
   await shell(root, blocksOf('docs/library/installing.md')[0]!.text.replaceAll('../', `${folder}/`));
@@ -94,8 +92,7 @@ test('the tutorials on tables work as typed', { timeout: 900_000 }, async (conte
   await type(restored);
 });
 
-test('Plain Raft installs every package that it uses', { timeout: 900_000 }, async (context) => {
-  if (!isLong) context.skip('packs every package and installs from npm; use pnpm test:long');
+test('Plain Raft installs every package that it uses', { timeout: 900_000 }, async () => {
   const folder = temporaryDirectory();
   const cwd = join(folder, 'stock');
   const [install, ...blocks] = blocksOf('docs/library/plain-raft.md');

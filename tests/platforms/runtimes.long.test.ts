@@ -63,12 +63,6 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     return { start, run, nodes, expectStop, ports: ['--base-port', String(basePort)] };
   }
 
-  it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
-    skip(hidesProcesses, 'the directory lock needs to know the real platform');
-    const { run } = await setUp(skip);
-    expect(await run('tests/platforms/blocking.mjs')).toBe('held');
-  });
-
   it('starts a cluster in the background, writes, reads and stops it gracefully', async ({ skip }) => {
     const { start, run, expectStop, ports, nodes } = await setUp(skip);
     // The directory lock needs to know the real platform.
@@ -100,8 +94,13 @@ describe.for(runtimes)('$name', ({ command: [file, ...flags], hidesProcesses = f
     expect((await supervisor.ended).code).toBe(0);
   });
 
-  // The remaining tests do not identify processes.
+  // The remaining tests do not identify processes, or need the real platform for the directory lock.
   if (hidesProcesses) return;
+
+  it('keeps a lock through a blocked event loop with thread: true', async ({ skip }) => {
+    const { run } = await setUp(skip);
+    expect(await run('tests/platforms/blocking.mjs')).toBe('held');
+  });
 
   it('leaves no paused node behind when raft-cluster is killed', async ({ skip }) => {
     const { start, ports, nodes } = await setUp(skip);

@@ -6,9 +6,7 @@ import { chromium } from 'playwright-core';
 import type { Page } from 'playwright-core';
 
 const folders = (process.env['PATH'] ?? '').split(delimiter);
-/** Undefined if Chromium is not installed. */
-export const chromiumPath = folders.map((folder) => join(folder, 'chromium')).find((path) => existsSync(path));
-if (chromiumPath === undefined) console.log('skipped: browser tests, because chromium is not on the PATH');
+const chromiumPath = folders.map((folder) => join(folder, 'chromium')).find((path) => existsSync(path));
 
 export interface Browser {
   readonly page: Page;
@@ -19,10 +17,11 @@ export interface Browser {
 
 /** Launches Chromium with background networking, updates and sync disabled. */
 export async function openBrowser(): Promise<Browser> {
+  if (chromiumPath === undefined) throw new Error('cannot open a browser: chromium is not on the PATH');
   const profile = mkdtempSync(join(tmpdir(), 'raft-page-'));
   const quiet = ['background-networking', 'component-update', 'sync', 'gpu', 'quic'].map((name) => `--disable-${name}`);
   const context = await chromium.launchPersistentContext(profile, {
-    executablePath: chromiumPath ?? '',
+    executablePath: chromiumPath,
     args: [...quiet, '--no-first-run'],
     reducedMotion: 'reduce',
     viewport: { width: 1400, height: 900 },

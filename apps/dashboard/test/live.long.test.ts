@@ -4,10 +4,10 @@ import type { RunningProgram } from '../../../tests/process/support/programs.js'
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { formatIndex } from '../src/live/units.js';
-import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
+import { openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
-describe.skipIf(chromiumPath === undefined)('the live cluster page', () => {
+describe('the live cluster page', () => {
   let cwd: string;
   let program: RunningProgram;
   let browser: Browser;

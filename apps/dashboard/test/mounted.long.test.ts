@@ -4,9 +4,9 @@ import { monitor } from '@raft/monitor';
 import { expect, it, onTestFinished } from 'vitest';
 import { listen } from '../../../packages/monitor/test/support.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { chromiumPath, openBrowser } from './browser.js';
+import { openBrowser } from './browser.js';
 
-it.skipIf(chromiumPath === undefined)('works under a mount path, and shows a label as text', async () => {
+it('works under a mount path, and shows a label as text', async () => {
   const own = `127.0.0.1:${await freeBasePort()}`;
   const owner = '<i>web-1</i>';
   const cluster = await joinCluster({

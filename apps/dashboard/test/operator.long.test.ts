@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { startLine } from '../../../tests/process/support/programs.js';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
+import { accessibilityViolations, openBrowser } from './browser.js';
 import { serveMounted } from './serve.js';
 
 skipStalls();
@@ -63,7 +63,7 @@ async function start() {
   };
 }
 
-describe.skipIf(chromiumPath === undefined)('on a phone', { timeout: 120_000 }, () => {
+describe('on a phone', { timeout: 120_000 }, () => {
   it('explains each invalid token, and then signs in', async () => {
     const { page, url, signIn, expectUsable } = await start();
     await page.goto(url);

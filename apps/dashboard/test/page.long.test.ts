@@ -10,7 +10,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mutants } from '../../../scripts/mutants-list.mjs';
 import { makePage } from '../scripts/page.mjs';
-import { chromiumPath, openBrowser, accessibilityViolations } from './browser.js';
+import { openBrowser, accessibilityViolations } from './browser.js';
 import type { Browser } from './browser.js';
 
 const here = join(import.meta.dirname, '..');
@@ -22,7 +22,7 @@ it('is under 150 kB gzipped and loads no external resources', () => {
   expect(page.toString()).not.toMatch(/<(script|link|img)[^>]*(src|href)="(?!data:)/);
 });
 
-describe.skipIf(chromiumPath === undefined)('the page, opened from a file', () => {
+describe('the page, opened from a file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-broken-page-'));
   let browser: Browser;
   let page: Page;

@@ -2,10 +2,10 @@ import { defineTables, table } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import { monitor } from '@raft/monitor';
 import { expect, it, onTestFinished } from 'vitest';
-import { accessibilityViolations, chromiumPath, openBrowser } from './browser.js';
+import { accessibilityViolations, openBrowser } from './browser.js';
 import { serveMounted } from './serve.js';
 
-it.skipIf(chromiumPath === undefined)('browses the rows from the dashboard, under a mount path', async () => {
+it('browses the rows from the dashboard, under a mount path', async () => {
   const hostile = '<img src=x onerror=alert(1)>\u202e';
   const stateMachine = defineTables({
     version: 1,

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../scripts/packages.mjs';
-import { chromiumPath, openBrowser } from './browser.js';
+import { openBrowser } from './browser.js';
 
 const site = join(root, 'reports/site');
 const urlOf = (path: string): string => pathToFileURL(join(site, path)).href;
@@ -53,8 +53,7 @@ it(
   buildMs,
 );
 
-it('finds the API and the manual by search, fits a phone, and runs the playground', async ({ skip }) => {
-  skip(chromiumPath === undefined, 'needs chromium');
+it('finds the API and the manual by search, fits a phone, and runs the playground', async () => {
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   const { page } = browser;

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { run, start } from '../../../tests/process/support/programs.js';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { chromiumPath, openBrowser } from './browser.js';
+import { openBrowser } from './browser.js';
 import { serveMounted } from './serve.js';
 
 async function visit(url: string): Promise<Page> {
@@ -41,7 +41,7 @@ async function startApplication() {
   return { add, page };
 }
 
-describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
+describe('the dashboard', () => {
   it('does not blame the disk for slow commands, and says whose calls it counts', async () => {
     const { add, page } = await startApplication();
     await page.getByText('The node is healthy.').waitFor();

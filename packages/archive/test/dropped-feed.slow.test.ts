@@ -15,7 +15,8 @@ function openFilesIn(directory: string): string[] {
 }
 
 // If Node.js collects the file instead, its uncaught exception fails the run.
-test.runIf(process.platform === 'linux')('a dropped feed closes its file, as /proc shows on Linux', async () => {
+test('a dropped feed closes its file', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'needs /proc');
   const world = await archivedWorld();
   await world.call('put', 'b', 2);
   await world.sync();

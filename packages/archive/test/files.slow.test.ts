@@ -46,14 +46,16 @@ describe('the directory', () => {
     await world.sync();
   });
 
-  test.skipIf(process.platform === 'win32')('is private, where files have modes', async () => {
+  test('is private, where files have modes', async ({ skip }) => {
+    skip(process.platform === 'win32', 'Windows has no permission bits');
     const world = await archivedWorld();
     expect(statSync(world.directory).mode & 0o777).toBe(0o700);
     for (const file of [...world.files('log'), ...world.files('backup')])
       expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
-  test.skipIf(process.platform === 'win32')('stays readable by its group once that is requested', async () => {
+  test('stays readable by its group once that is requested', async ({ skip }) => {
+    skip(process.platform === 'win32', 'Windows has no permission bits');
     const umask = process.umask(0o077);
     onTestFinished(() => void process.umask(umask));
     const world = await archivedWorld();

@@ -5,13 +5,13 @@ import { launch, start } from '../../../tests/process/support/programs.js';
 import { stopAfterTest, temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { seed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isExhaustive } from '../../../tests/support/tier.js';
 import { Rng } from '../../testkit/src/simulator/shared/rng.js';
 import { Comparison } from './differential/comparison.js';
 import { Contention } from './differential/contention.js';
 import { Side } from './differential/side.js';
 
-const requests = isLong ? 20_000 : 500;
+const requests = isExhaustive ? 20_000 : 4000;
 
 test(
   `responds like etcd to ${requests} random requests (seed ${seed})`,

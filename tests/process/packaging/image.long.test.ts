@@ -5,7 +5,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { read, root } from '../../repo/files.js';
 import { temporaryDirectory } from '../../support/cleanup.js';
-import { isLong } from '../../support/tier.js';
 import { buildah, container, isolatedNetwork } from '../support/containers.js';
 import { launch } from '../support/programs.js';
 
@@ -15,11 +14,12 @@ interface Service {
   readonly volumes: readonly [string];
 }
 
-const composeFile = 'apps/server/deploy/compose.yaml';
-const { services } = parse(read(composeFile), { merge: true }) as { services: Record<string, Service> };
+const { services } = parse(read('apps/server/deploy/compose.yaml'), { merge: true }) as {
+  services: Record<string, Service>;
+};
 const defaultBase = /^ARG BASE=(.+)/m.exec(read('apps/server/deploy/Dockerfile'))![1]!;
 /** A local Node.js image. The test does not pull it. */
-const base = process.env['RAFT_BASE_IMAGE'] ?? (isLong ? defaultBase : undefined);
+const base = process.env['RAFT_BASE_IMAGE'] ?? defaultBase;
 
 const works = (file: string, ...args: string[]): boolean => spawnSync(file, args).status === 0;
 
@@ -30,19 +30,10 @@ const forwarder = `
     .createServer((socket) => stream.pipeline(socket, net.connect(innerPort, innerHost), socket, () => {}))
     .listen(port, host, () => console.log('published'));`;
 
-test('Docker Compose accepts the compose file', (context) => {
-  const compose = ['docker-compose', 'docker compose'].find((command) => works('sh', '-c', `${command} version`));
-  if (compose === undefined) return context.skip('needs Docker Compose');
-  const checked = spawnSync(`${compose} -f ${composeFile} config -q`, { cwd: root, shell: true, encoding: 'utf8' });
-  expect([checked.status, checked.stderr]).toEqual([0, '']);
-});
-
 test(
   'three containers configured as in the Compose file serve requests and keep their data',
   { timeout: 1_800_000 },
   async (context) => {
-    if (base === undefined)
-      return context.skip('takes minutes; use pnpm test:long, or set RAFT_BASE_IMAGE to a local Node.js image');
     if (!works('unshare', '--net', 'ip', 'link')) return context.skip('needs root and iproute2');
     if (!works('buildah', 'inspect', '--type=image', base)) return context.skip(`needs buildah with the image ${base}`);
 

@@ -8,7 +8,6 @@ import { blocksOf, sectionOf } from '../../docs/documents.js';
 import { installFromBuild, installRootPackage } from '../../docs/install.js';
 import { read } from '../../repo/files.js';
 import { temporaryDirectory } from '../../support/cleanup.js';
-import { isLong } from '../../support/tier.js';
 
 const page = 'docs/library/development.md';
 
@@ -32,8 +31,7 @@ async function shell(cwd: string, command: string): Promise<string> {
   return stdout + stderr;
 }
 
-test('the Vitest and Jest recipes pass, and exit', { timeout: 1_800_000 }, async (context) => {
-  if (!isLong) context.skip('installs Jest from npm; use pnpm test:long');
+test('the Vitest and Jest recipes pass, and exit', { timeout: 1_800_000 }, async () => {
   const { devDependencies } = JSON.parse(read('package.json')) as {
     devDependencies: Record<string, string>;
   };

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { launch } from '../../../../tests/process/support/programs.js';
 import { modes } from '../../../../tests/support/modes.js';
-import { isLong, swept } from '../../../../tests/support/tier.js';
+import { swept } from '../../../../tests/support/tier.js';
 import { temporaryDirectory } from '../support.js';
 import { Events, workerFile } from './events.js';
 
@@ -14,8 +14,7 @@ const version = '7.0.4';
 it.for(swept(modes))(
   'four pm2 workers survive reload, scale, restart and kill -9 of the host (thread: $thread)',
   { timeout: 900_000 },
-  async (mode, { skip }) => {
-    skip(!isLong, 'installs pm2 from npm, so only pnpm test:long runs it');
+  async (mode) => {
     const directory = await temporaryDirectory();
     const events = new Events(directory);
     const flags = ['--prefix', directory, '--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
