@@ -16,10 +16,15 @@ const root = resolve(import.meta.dirname, '..');
  * @returns {Mutant[]}
  */
 export function sampleMutants(paths, count, seed) {
-  if (!Number.isInteger(count) || count < 1) throw new Error('invalid --sample: must be a positive integer');
   const files = execFileSync('git', ['ls-files', '--', ...paths], { cwd: root, encoding: 'utf8' }).split('\n');
   const all = files.filter((file) => /^(packages|proto).*\/src\/.*\.ts$/.test(file)).flatMap(negations);
-  if (all.length < count) throw new Error(`cannot draw ${count} conditions: found only ${all.length}`);
+  return draw(all, count, seed);
+}
+
+/** @type {(all: Mutant[], count: number, seed: string) => Mutant[]} */
+export function draw(all, count, seed) {
+  if (!Number.isInteger(count) || count < 1) throw new Error('invalid number of mutants: must be a positive integer');
+  if (all.length < count) throw new Error(`cannot draw ${count} mutants: found only ${all.length}`);
   /** @type {(mutant: Mutant) => string} */
   const rank = ({ name }) => createHash('sha256').update(`${seed} ${name}`).digest('hex');
   return all.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1)).slice(0, count);

@@ -1,8 +1,8 @@
-// pnpm test:mutants [--only TEXT] … [--part K/N]
+// pnpm test:mutants [--only TEXT] … [--random N [--seed S]] [--part K/N]
 // pnpm test:mutants --sample N --in PATH … [--tests PATH] … [--seed S]
 //
 // Mutation testing: plants one bug of tests/mutants/*.json at a time in a copy of the sources, and reports the test that
-// kills it. Only the merge gate's tests count, with the gate's seed and sizes.
+// kills it. Only the merge gate's tests count, with the gate's seed and sizes. --random draws N of the bugs.
 //
 // --sample instead negates N randomly drawn conditions of the sources in --in. It runs the tests in --tests, or by
 // default the tests of the package.
@@ -23,7 +23,7 @@ import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from './build.mjs';
 import { gateTestsOf, mutants, packageOf, problemsOf } from './mutants-list.mjs';
-import { sampleMutants } from './mutants-sample.mjs';
+import { draw, sampleMutants } from './mutants-sample.mjs';
 import { root } from './packages.mjs';
 import { needsBuild } from './test-run/needs-build.mjs';
 
@@ -33,6 +33,7 @@ const { values } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== '--'),
   options: {
     only: { type: 'string', multiple: true, default: [''] },
+    random: { type: 'string' },
     sample: { type: 'string' },
     in: { type: 'string', multiple: true },
     tests: { type: 'string', multiple: true },
@@ -41,11 +42,13 @@ const { values } = parseArgs({
   },
 });
 const isSample = values.sample !== undefined;
-if (!isSample && (values.in ?? values.tests ?? values.seed) !== undefined)
-  throw new Error('--in, --tests and --seed require --sample');
+const isRandom = values.random !== undefined;
+if (isSample && isRandom) throw new Error('cannot use both --sample and --random');
+if (!isSample && (values.in ?? values.tests) !== undefined) throw new Error('--in and --tests require --sample');
+if (!isSample && !isRandom && values.seed !== undefined) throw new Error('--seed requires --sample or --random');
 
 const { seed = String(Date.now()), tests } = values;
-if (isSample) console.log(`--seed ${seed}`);
+if (isSample || isRandom) console.log(`--seed ${seed}`);
 const all = isSample
   ? sampleMutants(values.in ?? [], Number(values.sample), seed).map((mutant) => ({
       ...mutant,
@@ -57,6 +60,10 @@ if (problems.length > 0) {
   console.error(problems.join('\n'));
   process.exit(1);
 }
+const named = all.filter(({ name }) => values.only.some((text) => name.includes(text)));
+const [part, parts] = values.part.split('/').map(Number);
+const drawn = isRandom ? draw(named, Number(values.random), seed) : named;
+const chosen = drawn.filter((_, index) => index % parts === part - 1);
 if (!build({ quiet: true })) process.exit(1);
 
 const copy = mkdtempSync(join(tmpdir(), 'raft-mutants-'));
@@ -170,10 +177,6 @@ function examine(mutant) {
   return failure?.what;
 }
 
-const [part, parts] = values.part.split('/').map(Number);
-const chosen = all
-  .filter(({ name }) => values.only.some((text) => name.includes(text)))
-  .filter((_, index) => index % parts === part - 1);
 let killed = 0;
 try {
   prepare();
