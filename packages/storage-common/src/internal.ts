@@ -18,15 +18,8 @@ export { SetAside } from './set-aside.js';
 export type { AbandonedLog } from './set-aside.js';
 export { warnIfStalled } from './slow-start.js';
 export type { DirectoryUse, ScratchDirectory } from './scratch-directory.js';
-export {
-  MARK_BYTES,
-  MARK_OFFSET,
-  readMark,
-  readNewestSlot,
-  sealMark,
-  SLOT_BYTES,
-  SUPERBLOCK_BYTES,
-  superblockRepairs,
-} from './superblock.js';
+export { readMark, readNewestSlot, sealMark, SLOT_BYTES, SUPERBLOCK_BYTES, superblockRepairs } from './superblock.js';
+export { SuperblockWriter, writeSuperblockFile, writeWhole } from './superblock-writer.js';
+export type { SuperblockCodec, WritableFile } from './superblock-writer.js';
 export { retryWhileBusy, retryWhileOutOfDescriptors, syncDirectory, syncFile } from './sync.js';
 export { ignoreUnsupported, isBusy, isDenied, isUnsupported, missingFeatureHint } from './system-errors.js';

@@ -4,9 +4,9 @@ import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { beforeEach, describe, onTestFinished, test, vi } from 'vitest';
+import { SuperblockWriter } from '@raft/storage-common/internal';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
-import { SuperblockFile } from '../src/disk/superblock-file.js';
 import { identity } from './support/model.js';
 import { WriterProcess } from './support/writer-process.js';
 
@@ -60,10 +60,8 @@ describe('storage-level: directory lock', () => {
   test('is released even if closing a file fails, and the first error is reported', async () => {
     const storage = levelStorage({ directory });
     await storage.open(identity);
-    const { close } = SuperblockFile.prototype;
-    const spy = vi.spyOn(SuperblockFile.prototype, 'close').mockImplementationOnce(async function (
-      this: SuperblockFile,
-    ) {
+    const { close } = SuperblockWriter.prototype;
+    const spy = vi.spyOn(SuperblockWriter.prototype, 'close').mockImplementationOnce(async function (this: unknown) {
       await close.call(this);
       throw new Error('EIO: i/o error, close');
     });

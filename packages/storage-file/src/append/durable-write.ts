@@ -1,5 +1,5 @@
 import type { StorageError } from '@raft/core';
-import { writeWhole } from '../disk/file-system.js';
+import { writeWhole } from '@raft/storage-common/internal';
 import { diskFull, storageError, withContext } from '../errors.js';
 import type { ActiveSegment } from './segment-allocator.js';
 

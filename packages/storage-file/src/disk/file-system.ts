@@ -62,9 +62,3 @@ export interface File {
   /** Waits for calls in progress. Later calls reject with `StorageError` `RAFT_STORAGE_CLOSED`. */
   close(): Promise<void>;
 }
-
-/** Writes all of `bytes`. A short write indicates a full disk, so it rejects with `ENOSPC`. */
-export async function writeWhole(file: File, bytes: Uint8Array, offset: number): Promise<void> {
-  const written = await file.write(bytes, offset);
-  if (written < bytes.length) throw Object.assign(new Error('short write'), { code: 'ENOSPC' });
-}

@@ -1,77 +1,33 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { RaftError } from '@raft/core';
 import type { StorageIdentity } from '@raft/core';
 import { syncName } from '@raft/storage-common';
-import { checkIdentity, MARK_BYTES, MARK_OFFSET, SUPERBLOCK_BYTES } from '@raft/storage-common/internal';
+import { checkIdentity, SUPERBLOCK_BYTES, SuperblockWriter, writeSuperblockFile } from '@raft/storage-common/internal';
+import type { SuperblockCodec } from '@raft/storage-common/internal';
 import { storeFileName, temporarySuffix } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
 import { decodeSuperblockFile, encodeMark, encodeSlot, newSuperblock } from '../format/superblock.js';
 import type { SuperblockContent } from '../format/superblock.js';
 import { storageError, withContext } from '../errors.js';
-import { writeWhole } from './file-system.js';
 import type { File, FileSystem, Lane } from './file-system.js';
 
-/** The fields that change while a storage is in use, or by a repair. */
-export type SuperblockChange = Partial<Pick<Superblock, 'identity' | 'durable' | 'snapshot' | 'hardState'>>;
+/** The open file `store`. Its mark is the durable end of the log. */
+export type SuperblockFile = SuperblockWriter<Superblock, LogPlace, Lane>;
 
-/** The open file `store`. */
-export class SuperblockFile {
-  readonly #file: File;
-  readonly #path: string;
-  readonly #mark: Buffer = Buffer.alloc(MARK_BYTES);
-  #superblock: Superblock;
-  #lastUpdate: Promise<void> = Promise.resolve();
+const codec: SuperblockCodec<Superblock, LogPlace> = {
+  encodeSlot,
+  encodeMark,
+  // Write hard state and identity changes to both slots. The older slot is the fallback if the newer one is corrupt,
+  // so it must not contradict them.
+  slotsFor: (changed, before) =>
+    changed.hardState === before.hardState && changed.identity === before.identity ? 1 : 2,
+};
 
-  constructor(file: File, path: string, superblock: Superblock) {
-    this.#file = file;
-    this.#path = path;
-    this.#superblock = superblock;
-  }
-
-  get superblock(): Superblock {
-    return this.#superblock;
-  }
-
-  /** Resolves when the change is durable. Concurrent calls are applied in order. */
-  update(change: SuperblockChange, lane?: Lane): Promise<void> {
-    const done = this.#lastUpdate.then(() => this.#write({ ...this.#superblock, ...change }, lane));
-    this.#lastUpdate = done.catch(() => undefined); // the caller gets the error
-    return done;
-  }
-
-  async #write(changed: Superblock, lane: Lane | undefined): Promise<void> {
-    const before = this.#superblock;
-    // Write hard state and identity changes to both slots. The older slot is the fallback if the newer one is corrupt,
-    // so it must not contradict them.
-    const times = changed.hardState === before.hardState && changed.identity === before.identity ? 1 : 2;
-    for (let i = 0; i < times; i++) {
-      const next = { ...changed, generation: this.#superblock.generation + 1 };
-      const write = async (): Promise<void> => {
-        await writeSlot(this.#file, next);
-        await this.#file.sync(lane);
-      };
-      await withContext(`write ${this.#path}`, write, 'broken');
-      this.#superblock = next;
-    }
-  }
-
-  /**
-   * Records the durable end of the log without an fsync, which is enough to survive a process crash. Calls must not
-   * overlap.
-   */
-  async mark(place: LogPlace): Promise<void> {
-    encodeMark(this.#mark, place);
-    try {
-      await writeWhole(this.#file, this.#mark, MARK_OFFSET);
-    } catch (error) {
-      throw storageError(error, `write ${this.#path}`, 'broken');
-    }
-  }
-
-  async close(): Promise<void> {
-    await this.#lastUpdate;
-    await this.#file.close();
-  }
+function writerOf(file: File, path: string, superblock: Superblock): SuperblockFile {
+  return new SuperblockWriter(file, codec, superblock, (error) =>
+    error instanceof RaftError ? error : storageError(error, `write ${path}`, 'broken'),
+  );
 }
 
 /** Creates the superblock of a new store, with a random store ID. */
@@ -92,19 +48,12 @@ export async function writeNewSuperblock(
 ): Promise<SuperblockFile> {
   const path = join(directory, storeFileName);
   return withContext(`create ${path}`, async () => {
-    const made = await fileSystem.open(path + temporarySuffix, 'create');
-    try {
-      await writeWhole(made, Buffer.alloc(SUPERBLOCK_BYTES), 0);
-      await writeSlot(made, superblock);
-      await made.sync();
-    } finally {
-      await made.close();
-    }
+    await writeSuperblockFile(await fileSystem.open(path + temporarySuffix, 'create'), codec, superblock);
     // Sync the directory's own entry first, so that any directory with a superblock survives a power failure.
     await syncName(directory, (path) => fileSystem.syncDirectory(path));
     await fileSystem.rename(path + temporarySuffix, path);
     await fileSystem.syncDirectory(directory);
-    return new SuperblockFile(await fileSystem.open(path, 'write'), path, superblock);
+    return writerOf(await fileSystem.open(path, 'write'), path, superblock);
   });
 }
 
@@ -115,7 +64,7 @@ export async function reopenSuperblock(
   superblock: Superblock,
 ): Promise<SuperblockFile> {
   const path = join(directory, storeFileName);
-  return new SuperblockFile(await withContext(`open ${path}`, () => fileSystem.open(path, 'write')), path, superblock);
+  return writerOf(await withContext(`open ${path}`, () => fileSystem.open(path, 'write')), path, superblock);
 }
 
 /**
@@ -133,7 +82,7 @@ export async function openSuperblock(
     try {
       const content = await readSuperblock(file, path);
       checkIdentity(directory, content.superblock.identity, identity);
-      return { store: new SuperblockFile(file, path, content.superblock), content };
+      return { store: writerOf(file, path, content.superblock), content };
     } catch (error) {
       await file.close();
       throw error;
@@ -146,9 +95,4 @@ export async function readSuperblock(file: File, path: string): Promise<Superblo
   const bytes = Buffer.alloc(SUPERBLOCK_BYTES);
   await file.read(bytes, 0);
   return decodeSuperblockFile(bytes, path);
-}
-
-async function writeSlot(file: File, superblock: Superblock): Promise<void> {
-  const { bytes, offset } = encodeSlot(superblock);
-  await writeWhole(file, bytes, offset);
 }

@@ -1,7 +1,6 @@
 import { dirname, join } from 'node:path';
 import type { StorageError } from '@raft/core';
-import { existingCopyError, unfinishedChangeError } from '@raft/storage-common/internal';
-import { writeWhole } from '../disk/file-system.js';
+import { existingCopyError, unfinishedChangeError, writeWhole } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
 import { encodeChangeFile } from '../format/change.js';

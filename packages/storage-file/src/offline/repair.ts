@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { ChangeOptions, RepairPlan } from '@raft/core';
-import { writeWhole } from '../disk/file-system.js';
+import { writeWhole } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
 import { reopenSuperblock, writeNewSuperblock } from '../disk/superblock-file.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { writeWhole } from '@raft/storage-common/internal';
 import { withContext } from '../errors.js';
-import { writeWhole } from '../disk/file-system.js';
 import type { File, FileSystem } from '../disk/file-system.js';
 import { decodeChangeFile } from '../format/change.js';
 import type { DirectoryChange, FileChange, FileWrite } from '../format/change.js';

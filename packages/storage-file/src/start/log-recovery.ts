@@ -1,6 +1,6 @@
 import type { Entry } from '@raft/core';
+import { writeWhole } from '@raft/storage-common/internal';
 import type { ActiveSegment } from '../append/segment-allocator.js';
-import { writeWhole } from '../disk/file-system.js';
 import { withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES } from '../format/frame.js';
 import { segmentPath } from '../format/layout.js';

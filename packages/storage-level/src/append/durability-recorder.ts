@@ -36,7 +36,7 @@ export class DurabilityRecorder {
   written(bytes: number): void {
     const { writes, file } = this.#options;
     this.#bytes += bytes;
-    if (writes() - file.writes >= updateEveryWrites || this.#bytes > updateEveryBytes) this.#start();
+    if (writes() - file.superblock.writes >= updateEveryWrites || this.#bytes > updateEveryBytes) this.#start();
     else this.#timer ??= realTime.setTimeout(() => this.#start(), updateEveryMs, { ref: false });
   }
 
@@ -53,7 +53,7 @@ export class DurabilityRecorder {
   async #update(): Promise<void> {
     const { file, writes, failure, path } = this.#options;
     try {
-      await file.update(writes());
+      await file.update({ writes: writes() });
     } catch (error) {
       // Tolerate a full disk, which only leaves the count too low. The other slot is intact, and the next update
       // overwrites the torn one.

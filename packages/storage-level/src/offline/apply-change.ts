@@ -70,7 +70,7 @@ async function writeSuperblock(directory: string, store: StoreRecord, writes: nu
   const file = await createSuperblock(directory, store);
   try {
     await file.mark(writes);
-    await file.update(writes);
+    await file.update({ writes });
   } finally {
     await file.close();
   }

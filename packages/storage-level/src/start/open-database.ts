@@ -98,7 +98,7 @@ async function openExisting(
     const content = await readContent(path, level, superblock, torn);
     // Record the write count: the cluster may now rely on the restored state, so losing it must be detectable.
     await file.mark(content.root.writes);
-    await file.update(content.root.writes);
+    await file.update({ writes: content.root.writes });
     await withContext(`remove the saved write-ahead logs of ${path}`, () => dropLogs(path, onLeftover));
     const repairs = [...finished, ...known.repairs, ...torn, ...removed, ...rescued];
     return { level, superblock: file, content, repairs };
