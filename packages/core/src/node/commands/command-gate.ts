@@ -151,15 +151,19 @@ export class CommandGate {
 
   #checkVersion(version: number, raft: Raft, now: number): Verdict {
     if (supportsVersion(raft.commandVersion, version)) return 'allowed';
-    const isKnown = raft.isCommandVersionKnown;
-    if (!isKnown) return 'pending';
-    const isSupported = isSupportedByAll(version, raft);
+    if (!raft.isCommandVersionKnown) return 'pending';
+    const { commandVersion, memberVersions } = raft;
+    const isSupported = memberVersions !== undefined && isSupportedByAll(version, memberVersions);
     // A follower that does not forward redirects the caller, so the request is left to the leader.
     const mayPropose = raft.role === 'leader' || this.#options.forward;
     const mayChange = mayPropose ? raft.requestCommandVersion(version, now) : isSupported;
+    // Either the leader's next heartbeat has the list, or the leader omits it because it has already appended the entry
+    // that enables this node's version.
+    if (memberVersions === undefined) return 'pending';
     if (mayChange && isSupported && this.#waitForVersion(version, raft, now)) return 'pending';
     const isReportExpected = mayChange && !isSupported;
-    return { mayChange: isReportExpected, error: () => versionNotEnabledError(version, raft, isReportExpected) };
+    const error = () => versionNotEnabledError(version, commandVersion, memberVersions, isReportExpected);
+    return { mayChange: isReportExpected, error };
   }
 
   /** Whether to keep waiting for a version that all members support. */

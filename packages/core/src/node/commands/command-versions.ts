@@ -1,5 +1,4 @@
 import { requireSync } from '../../util/callbacks.js';
-import type { Raft } from '../../consensus/raft.js';
 import { CommandVersionError, InvalidArgumentError } from '../../errors.js';
 import type { CommandVersions } from '../../state-machine.js';
 import type { Configuration, NodeId } from '../../types.js';
@@ -20,38 +19,35 @@ export function commandVersionOf<Command>(command: Command, versions: CommandVer
   );
 }
 
+/** Each member's highest command version, or undefined for a member that the leader has not heard from. */
+type MemberVersions = ReadonlyMap<NodeId, number | undefined>;
+
 /** The error for a command that some member may not support. It names the members that hold the version back. */
 export function versionNotEnabledError(
   version: number,
-  raft: VersionStatus,
+  inUse: number,
+  memberVersions: MemberVersions,
   isReportExpected: boolean,
 ): CommandVersionError {
   return new CommandVersionError(
-    `the command has version ${describeVersion(version)}, but the cluster is still at version ${describeVersion(raft.commandVersion)}: ${causesOf(version, raft).join('; ')}`,
-    { awaitsMember: isReportExpected || awaitsMember(version, raft) },
+    `the command has version ${describeVersion(version)}, but the cluster is still at version ${describeVersion(inUse)}: ${causesOf(version, memberVersions).join('; ')}`,
+    { awaitsMember: isReportExpected || awaitsMember(version, memberVersions) },
   );
 }
 
-function awaitsMember(version: number, { memberVersions }: VersionStatus): boolean {
-  const versions = [...(memberVersions?.values() ?? [])];
+function awaitsMember(version: number, memberVersions: MemberVersions): boolean {
+  const versions = [...memberVersions.values()];
   return versions.includes(undefined) && versions.every((each) => supportsVersion(each ?? version, version));
 }
 
 const lacksStateMachine = (supported: number, needed: number): boolean =>
   secondVersion(supported) < 0 && secondVersion(needed) >= 0;
 
-type VersionStatus = Pick<Raft, 'commandVersion' | 'leaderId' | 'memberVersions'>;
-
-export function isSupportedByAll(version: number, { memberVersions }: VersionStatus): boolean {
-  return (
-    memberVersions !== undefined && [...memberVersions.values()].every((each) => supportsVersion(each ?? 0, version))
-  );
+export function isSupportedByAll(version: number, memberVersions: MemberVersions): boolean {
+  return memberVersions.values().every((each) => supportsVersion(each ?? 0, version));
 }
 
-function causesOf(version: number, { leaderId, memberVersions }: VersionStatus): string[] {
-  if (memberVersions === undefined) {
-    return [`the leader, node ${leaderId}, has not said yet which members support it`];
-  }
+function causesOf(version: number, memberVersions: MemberVersions): string[] {
   const causes: string[] = [];
   for (const [id, supported] of memberVersions) {
     if (supported === undefined) {

@@ -52,23 +52,46 @@ test('a new command can be proposed only once every member supports it', async (
   }
 });
 
-test('a restarted follower waits for the entry that has enabled a version while it was behind', async () => {
+/** Lets only heartbeats reach these members. Returns the function that ends the block. */
+const blockEntries = (...ids: NodeId[]): (() => void) =>
+  cluster.network.block((message) => ids.includes(message.to) && 'entries' in message && message.entries.length > 0);
+
+async function expectToWait({ node }: Member, command: string, unblock: () => void): Promise<void> {
+  const call = watch(node.propose(command));
+  await cluster.clock.advance(100);
+  expect(call.end).toBe('hanging');
+  unblock();
+  await cluster.clock.advance(1000);
+  expect(call.end).toBe('done');
+}
+
+test('the last follower to be upgraded waits for the uncommitted entry that enables its version', async () => {
   cluster = testCluster();
   await cluster.elect();
   for (const id of ['2', '1']) await upgrade(id, 2);
   await endOf(cluster.member('1').node.transferLeadership('1'));
   await endOf(cluster.member('1').node.propose('old'));
-  const unblock = cluster.network.block(
-    (message) => message.to === '3' && 'entries' in message && message.entries.length > 0,
-  );
-  await upgrade('3', 2);
-  const { node } = await upgrade('3', 2);
-  expect(versions()).toEqual([2, 2, 0]);
-  const call = watch(node.propose('v2'));
-  await cluster.clock.advance(100);
-  unblock();
-  await cluster.clock.advance(1000);
-  expect(call.end).toBe('done');
+  const unblock = blockEntries('2', '3');
+  const follower = await upgrade('3', 2);
+  expect(versions()).toEqual([0, 0, 0]);
+  await expectToWait(follower, 'v2', unblock);
+});
+
+test('a restarted follower waits for the entry that has enabled a version while it was behind', async () => {
+  cluster = testCluster();
+  const { node } = await cluster.elect();
+  await cluster.join('4');
+  await endOf(node.changeMembership({ learners: ['4'] }));
+  for (const id of ['3', '2', '1']) await upgrade(id, 2);
+  const leader = cluster.member('1').node;
+  await endOf(leader.transferLeadership('1'));
+  await endOf(leader.propose('old'));
+  const unblock = blockEntries('3');
+  await endOf(leader.changeMembership({ remove: ['4'] }));
+  // Node 3 still counts node 4 as a member. The leader reports the members' versions only because node 3 has a higher one.
+  const follower = await upgrade('3', 3);
+  expect(versions().slice(0, 3)).toEqual([2, 2, 0]);
+  await expectToWait(follower, 'v2', unblock);
 });
 
 test('a session rejects a command that is too new and stays usable', async () => {
