@@ -3,12 +3,13 @@ import { matchesGlob } from 'node:path/posix';
 import { repositoryFiles } from './files.mjs';
 import { importSimulator } from './import-simulator.mjs';
 
-/** Where the random tests are. A file that ignores the seed only repeats its usual run. */
+/** The folders and names of the random tests, for the `tests` level. A file that ignores the seed only repeats its usual run. */
 const searched = [
   '{packages/{archive,core,etcd,kv,net,service,storage-*,testkit,transport-*},proto}/test/**/*.test.ts',
   'tests/{cluster/backends,explore,fuzz,process/full-disk,simulate}/*.test.ts',
   'tests/cluster/**/{random-corruption,resets,size-limits,values}.*',
-  'tests/process/**/{deploys,exactly-once,faulty-migration,ordinary-values,repair}.*.test.ts',
+  'tests/process/**/{deploys,exactly-once,faulty-migration,ordinary-values,repair,tables-previous-release}.*.test.ts',
+  'apps/dashboard/test/committed-entries.*',
 ];
 const testFiles = repositoryFiles().filter((path) => searched.some((glob) => matchesGlob(path, glob)));
 const { main } = await importSimulator('search');
