@@ -176,3 +176,24 @@ describe('a serial key', () => {
     expect([after.now, started]).toEqual([before.now, [1, 2, 3, 4, 5]]);
   });
 });
+
+describe('after a command has deleted a row of tasks directly', () => {
+  it('enqueues a new task with its dedupeKey', async () => {
+    const queue = startQueue();
+    await queue.app.propose(['deleteRow', await queue.add('deleted', { dedupeKey: 'k' })]);
+    const id = await queue.add('new', { dedupeKey: 'k' });
+    expect(await queue.add('duplicate', { dedupeKey: 'k' })).toBe(id);
+    expect(await queue.run()).toEqual(['new']);
+    expect(await queue.app.read(['stored'])).toEqual([]);
+  });
+
+  it.each([[[0]], [[1]], [[0, 1]], [[0, 1, 2]]])('frees its serialKey for the next task: rows %j', async (deleted) => {
+    const queue = startQueue();
+    const ids = await queue.app.propose(['add', [0, 1, 2], { serialKey: 'k' }]);
+    for (const at of deleted) await queue.app.propose(['deleteRow', ids[at]!]);
+    await queue.add(3, { serialKey: 'k' });
+    expect(await queue.stats()).toMatchObject({ ready: 1 });
+    expect(await queue.run()).toEqual([0, 1, 2, 3].filter((at) => !deleted.includes(at)));
+    expect(await queue.app.read(['stored'])).toEqual([]);
+  });
+});

@@ -48,6 +48,7 @@ export function define({ definition, followUps, kinds = ['job', 'other'], option
         throw new Error('changed my mind');
       },
       cancel: (db, id: string) => tasks.cancel(db, id),
+      deleteRow: (db, id: string) => db.tasks.delete(id),
     },
     queries: {
       ...queue.queries,

@@ -31,8 +31,9 @@ export function enqueue(db: Db, kind: string, payload: unknown, options: Enqueue
 
   const dedupe = dedupeKey === undefined ? undefined : JSON.stringify([kind, dedupeKey]);
   const twinId = dedupe && db.taskKeys.get(dedupe)?.id;
-  if (twinId !== undefined) {
-    const twin = db.tasks.get(twinId)!;
+  // If the application has deleted the twin's row directly, the new task takes over its key.
+  const twin = twinId === undefined ? undefined : db.tasks.get(twinId);
+  if (twinId !== undefined && twin !== undefined) {
     if (twin.state !== 'delayed' || twin.dueAt <= dueAt) return twinId;
     leaveTurn(db, twin);
     schedule(db, twinId, twin, dueAt);
@@ -44,7 +45,7 @@ export function enqueue(db: Db, kind: string, payload: unknown, options: Enqueue
   const id = crypto.randomUUID();
   const row: TaskRow = { kind, payload, bytes, state: 'delayed', dueAt, order };
   if (serialKey !== undefined) row.serialKey = serialKey;
-  if (dedupe !== undefined) db.taskKeys.insert((row.dedupe = dedupe), { id });
+  if (dedupe !== undefined) db.taskKeys.set((row.dedupe = dedupe), { id });
   schedule(db, id, row, dueAt);
   db.tasks.insert(id, row);
   return id;

@@ -7,7 +7,9 @@ import type { Db, TaskRow } from './rows.js';
 const DIGITS = 16;
 const digits = (value: number): string => `${value}`.padStart(DIGITS, '0');
 
-const endOf = (db: Db, prefix: string, reverse = false): KeyedRow<{ id: string; lastDueAt?: number }> | undefined =>
+type Turn = KeyedRow<{ id: string; lastDueAt?: number }>;
+
+const endOf = (db: Db, prefix: string, reverse = false): Turn | undefined =>
   db.taskKeys.list({ from: prefix, before: `${prefix}:`, reverse, limit: 1 }).items[0];
 
 export function takeTurn(db: Db, id: string, row: TaskRow): void {
@@ -24,19 +26,37 @@ export function takeTurn(db: Db, id: string, row: TaskRow): void {
 /** Records that a task is due, and returns whether an earlier turn blocks it. */
 export function arrive(db: Db, { serialKey, turn }: TaskRow): boolean {
   if (turn === undefined) return false;
-  const first = endOf(db, JSON.stringify(serialKey))!;
+  const key = JSON.stringify(serialKey);
+  let first = endOf(db, key)!;
+  if (first.key !== turn && isOrphan(db, first)) {
+    passTurn(db, key, first.key, turn);
+    first = endOf(db, key)!;
+  }
   first.row.lastDueAt = Math.max(first.row.lastDueAt ?? 0, Number(turn.slice(-2 * DIGITS, -DIGITS)));
   return first.key !== turn;
 }
 
 /** Unblocks the next task, if any. */
 export function leaveTurn(db: Db, { serialKey, turn }: TaskRow): void {
-  if (turn === undefined) return;
-  const { lastDueAt = 0 } = db.taskKeys.get(turn)!;
+  if (turn !== undefined) passTurn(db, JSON.stringify(serialKey), turn);
+}
+
+/** Whether the application has deleted this turn's task directly. Unlike `get`, `count` does not copy the payload. */
+const isOrphan = (db: Db, { row: { id } }: Turn): boolean => db.tasks.count({ from: id, before: `${id}\0` }) === 0;
+
+/** Deletes a turn, and the orphans that would then be first. The task of `arriving` may not have its row yet. */
+function passTurn(db: Db, key: string, turn: string, arriving?: string): void {
+  let { lastDueAt = 0 } = db.taskKeys.get(turn)!;
   db.taskKeys.delete(turn);
-  const first = endOf(db, JSON.stringify(serialKey))?.row;
+  let first = endOf(db, key);
+  while (first !== undefined && first.key !== arriving && isOrphan(db, first)) {
+    lastDueAt = Math.max(lastDueAt, first.row.lastDueAt ?? 0);
+    db.taskKeys.delete(first.key);
+    [first] = db.taskKeys.list({ from: first.key, before: `${key}:`, limit: 1 }).items;
+  }
   if (first === undefined) return;
-  first.lastDueAt = Math.max(first.lastDueAt ?? 0, lastDueAt);
-  const next = db.tasks.get(first.id)!;
+  first.row.lastDueAt = Math.max(first.row.lastDueAt ?? 0, lastDueAt);
+  if (first.key === arriving) return;
+  const next = db.tasks.get(first.row.id)!;
   if (next.state === 'blocked') next.state = 'ready';
 }
