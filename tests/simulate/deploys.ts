@@ -1,6 +1,6 @@
 import type { SimulationResult } from '../../packages/testkit/src/simulator/node/options.js';
-import { simulateDeploys } from '../../packages/testkit/src/simulator/node/simulation.js';
 import type { RunOptions } from '../../packages/testkit/src/simulator/shared/options.js';
+import { simulateDeploys } from './node/simulation.js';
 import { drawRowsProfile, RowsRun } from './rows/node.js';
 import { drawTablesProfile, TablesRun } from './tables/node.js';
 import { drawVersionsProfile, Versions } from './versions/node.js';

@@ -5,6 +5,8 @@ import { simulateConstraints, simulateRows, simulateTables, simulateVersions } f
 import { drawDeployment } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { deploymentCoverage, simulateDeployment } from './deployment/simulation.js';
+import { kvCoverage, simulateKv } from './kv/simulation.js';
+import { drawProfile } from './node/profile.js';
 import { drawOperatorProfile } from './operator/draw.js';
 import { operatorCoverage, simulateOperator } from './operator/simulation.js';
 import { drawRetriesProfile } from './retries/draw.js';
@@ -23,6 +25,7 @@ const deployment = (fixed: Choices): Level => ({
 
 export const levels: Levels = {
   ...packageLevels,
+  kv: { simulate: simulateKv, drawProfile, coverage: kvCoverage, hasCheckpoints: true },
   'node-versions': { simulate: simulateVersions, drawProfile: drawVersionsProfile, coverage: versionsCoverage },
   'node-tables': { simulate: simulateTables, drawProfile: drawTablesProfile, coverage: tablesCoverage },
   rows: { simulate: simulateRows, drawProfile: drawRowsProfile, coverage: rowsCoverage },

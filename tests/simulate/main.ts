@@ -6,15 +6,16 @@ import { MAX_SEED } from '../../packages/testkit/src/simulator/shared/options.js
 import { integerFlag } from './flags.js';
 import { levels } from './levels.js';
 
-const usage = `pnpm simulate [--level node|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|
+const usage = `pnpm simulate [--level node|kv|core|membership|recovery|directory|scratch|memory|node-tables|rows|node-versions|membership-versions|
                        node-careless|membership-careless|downtime|operator|retries|tasks]
               [--seeds N] [--from SEED] [--nodes N] [--workers N] [--faults 0,1,…|none] [--demand-coverage] [--hashes]
               [--log] [--brief] [--seed-timeout MS] [--checkpoints]
 Runs one cluster per seed under simulated faults, and stops at the first failure. The clusters consist of whole nodes,
 or with --level core of bare Raft cores. With --level membership, applications run on a platform; directory,
 scratch and memory also select their storage. With --level recovery, they must serve a steady load again soon after
-each fault. Without --level, the seeds run at the node level and then at the recovery level; --faults, --hashes and
---log select only the node level. So does --checkpoints, which gives the state machines on-disk state and sync().
+each fault. Without --level, the seeds run at the levels node, kv and recovery; --faults, --hashes and --log
+select only the node level. So does --checkpoints, which gives the state machines of node or kv on-disk state and sync().
+kv adds leases, locks, transactions, watches, leader jobs, and repairs of planted differences to the node level.
 The two -versions levels deploy and roll back the releases of a definition with versions and alarms, and
 node-tables deploys the releases of a definition with tables that logs commands.
 rows logs rows on members whose code differs, and switches to and from replicate: 'commands'.
@@ -77,8 +78,11 @@ async function main(): Promise<number> {
     const isAboutOneLevel =
       values.level !== undefined || faults !== undefined || values.hashes || values.log || values.checkpoints;
     const engine = { levels, startWorker: () => new Worker(new URL(import.meta.url)) };
-    const code = await runBatch(batch, engine, console.log);
-    return code !== 0 || isAboutOneLevel ? code : await runBatch({ ...batch, level: 'recovery' }, engine, console.log);
+    for (const level of isAboutOneLevel ? [batch.level] : ['node', 'kv', 'recovery']) {
+      const code = await runBatch({ ...batch, level }, engine, console.log);
+      if (code !== 0) return code;
+    }
+    return 0;
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
     return 2;

@@ -28,8 +28,9 @@ describe('simulated clusters', { timeout: 0 }, () => {
     expect([simulate(args).code, simulate([...args, '--demand-coverage']).code]).toEqual([0, 1]);
   });
 
-  it('run at the node level and then at the recovery level by default', () => {
+  it('run at the levels node, kv and recovery by default', () => {
     expect(simulate(['--seeds', '1']).lines.filter((line) => line.startsWith('1 seeds passed'))).toEqual([
+      expect.stringContaining('leader changes'),
       expect.stringContaining('leader changes'),
       expect.stringMatching(/longest recovery \d+ ms \(seed 1\)/),
     ]);

@@ -5,12 +5,12 @@ import type { Application } from '../../../packages/testkit/src/simulator/node/c
 import { OwnApplication } from '../../../packages/testkit/src/simulator/node/clients/own-machine.js';
 import { LostCallError } from '../../../packages/testkit/src/simulator/node/cluster/lost-call.js';
 import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
-import { createHash } from '../../../packages/testkit/src/simulator/node/cluster/marked-store.js';
+import { drawProfile } from '../node/profile.js';
+import { createHash } from '../kv/marked-store.js';
 import type { Deployed, NodeMember } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
 import type { SimulationResult } from '../../../packages/testkit/src/simulator/node/options.js';
-import { drawProfile } from '../../../packages/testkit/src/simulator/node/profile.js';
 import type { Profile } from '../../../packages/testkit/src/simulator/node/profile.js';
-import { simulateDeploys } from '../../../packages/testkit/src/simulator/node/simulation.js';
+import { simulateDeploys } from '../node/simulation.js';
 import { SituationCounter } from '../../../packages/testkit/src/simulator/shared/coverage.js';
 import type { RunOptions } from '../../../packages/testkit/src/simulator/shared/options.js';
 import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';

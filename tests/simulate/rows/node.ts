@@ -3,7 +3,7 @@ import type { LogIndex, NodeId, NodeStatus, Term } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import { simulatedChecks } from '@raft/core/internal';
 import { tagged, untagged } from '../../../packages/testkit/src/simulator/node/clients/tagged.js';
-import { createHash } from '../../../packages/testkit/src/simulator/node/cluster/marked-store.js';
+import { createHash } from '../kv/marked-store.js';
 import type { Deployed, NodeMember } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
 import type { Profile } from '../../../packages/testkit/src/simulator/node/profile.js';
 import { SituationCounter } from '../../../packages/testkit/src/simulator/shared/coverage.js';

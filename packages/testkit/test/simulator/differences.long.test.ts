@@ -3,7 +3,7 @@ import { levels } from '../../../../tests/simulate/levels.js';
 import { Reload } from '../../../core/src/node/snapshots/transfer/reload.js';
 import { execute } from '../../src/simulator/batch/levels.js';
 import type { Run } from '../../src/simulator/batch/levels.js';
-import { MarkedStore } from '../../src/simulator/node/cluster/marked-store.js';
+import { MarkedStore } from '../../../../tests/simulate/kv/marked-store.js';
 
 /** Any change to the node changes what each seed does, so this runs seeds until every situation has occurred. */
 async function cover(run: Omit<Run, 'seed'>, situations: readonly string[], from = 1): Promise<void> {
@@ -18,24 +18,24 @@ async function cover(run: Omit<Run, 'seed'>, situations: readonly string[], from
 
 const repairs = ['differencesReported', 'repairsInFaultPhase', 'repairsInterrupted', 'repairsVerified'];
 
-it.each(['node', 'membership', 'recovery', 'directory', 'scratch', 'memory'] as const)(
+it.each(['kv', 'membership', 'recovery', 'directory', 'scratch', 'memory'] as const)(
   'automatic checks complete during faults at the %s level',
   (level) => cover({ level }, ['autoChecksInFaults']),
 );
 
-it('nodes take snapshots for empty members', () => cover({ level: 'node' }, ['replaysAvoided']));
+it('nodes take snapshots for empty members', () => cover({ level: 'kv' }, ['replaysAvoided']));
 
 // Few seeds reach this situation, so start at one that does.
-it('nodes take snapshots at a clean stop', () => cover({ level: 'node' }, ['finalSnapshots'], 124));
+it('nodes take snapshots at a clean stop', () => cover({ level: 'kv' }, ['finalSnapshots'], 124));
 
 it.each([{}, { stateOnDisk: true }, { checkpoints: true }])('planted differences are repaired with %j', (options) =>
-  cover({ level: 'node', ...options }, repairs),
+  cover({ level: 'kv', ...options }, repairs),
 );
 
 it('a run fails if the repair does nothing', async () => {
   const spy = vi.spyOn(Reload.prototype, 'run').mockResolvedValue();
   onTestFinished(() => spy.mockRestore());
-  await expect(cover({ level: 'node' }, repairs)).rejects.toThrow('still differ after a repair');
+  await expect(cover({ level: 'kv' }, repairs)).rejects.toThrow('still differ after a repair');
 });
 
 it('a run fails if equal states are reported as differing', async () => {
@@ -43,7 +43,7 @@ it('a run fails if equal states are reported as differing', async () => {
   const prototype: { digest: object } = MarkedStore.prototype;
   const spy = vi.spyOn(prototype, 'digest', 'get').mockReturnValue(async () => String(calls++));
   onTestFinished(() => spy.mockRestore());
-  await expect(cover({ level: 'node' }, ['autoChecks'])).rejects.toThrow(
+  await expect(cover({ level: 'kv' }, ['autoChecks'])).rejects.toThrow(
     /is correct|after a repair|repair does not|equal members/,
   );
 });

@@ -38,7 +38,7 @@ export async function runBatch(options: Batch, engine: Engine, print: (line: str
     throw new RangeError(`the stateMachine and storage options are not supported at the ${level} level`);
   checkInteger('from', options.from, 0, MAX_SEED);
   checkInteger('seeds', options.seeds, 1, MAX_SEED + 1 - options.from);
-  if (options.checkpoints === true && (options.level ?? 'node') !== 'node')
+  if (options.checkpoints === true && levels[level]!.hasCheckpoints !== true)
     throw new RangeError('checkpoints can be simulated only at the node level');
   if (options.nodes !== undefined) checkInteger('nodes', options.nodes, 1, 9);
   if (options.workers !== undefined) checkInteger('workers', options.workers, 1, 64);

@@ -1,73 +1,7 @@
 import { SituationCounter } from '../shared/coverage.js';
 import type { SharedSituation } from '../shared/coverage.js';
 import { featureNames, areCompatible } from './features.js';
-import type { Features } from './features.js';
-
-/** Situations in runs that use leases, TTLs, locks, `once`, transactions, watches and mirrors. */
-const coordinationSituations = [
-  'transactionsSucceeded',
-  'transactionsFailed',
-  'transactionsRejected',
-  'increments',
-  'multiKeyReads',
-  'leasesGranted',
-  'leasesRevoked',
-  'leasesExpired',
-  'leasesKeptInFailover',
-  'renewalsRefused',
-  'ttlsExpired',
-  'keysEndedTogether',
-  'expiriesOvertaken',
-  'expiriesAfterFailover',
-  'expiriesAfterRestart',
-  'ticksCounted',
-  'locksAcquired',
-  'locksRefused',
-  'locksLost',
-  'locksAfterRestore',
-  'lockHandoffs',
-  'semaphoresFull',
-  'permitsHandedOn',
-  'waitersLeft',
-  'waitersExpired',
-  'staleTokensRefused',
-  'staleWritesFenced',
-  'onceRecorded',
-  'onceRecordedLate',
-  'onceSkipped',
-  'onceRetried',
-  'cronRunsCompleted',
-  'cronRunsTakenOver',
-  'changesWatched',
-  'writesAfterWatch',
-  'watchesResumed',
-  'watchesCanceled',
-  'watchesGone',
-  'watchesCaughtUp',
-  'mirrorUpdates',
-  'mirrorsReloaded',
-  'mirrorsConverged',
-  'overlappingWrites',
-  'embeddedClients',
-  'requestsForwarded',
-  'clientsPaused',
-  'clientsDisconnected',
-  'clientsKilled',
-] as const;
-
-/** Situations in checks and repairs, and the snapshots that avoid a replay. */
-const replicaSituations = [
-  'autoChecks',
-  'autoChecksInFaults',
-  'differencesPlanted',
-  'differencesReported',
-  'repairsInFaultPhase',
-  'repairsInterrupted',
-  'repairsRefused',
-  'repairsVerified',
-  'finalSnapshots',
-  'replaysAvoided',
-] as const;
+import type { Feature, Features } from './features.js';
 
 /** Coverage counters specific to the node-level simulator. */
 const situations = [
@@ -101,6 +35,8 @@ const situations = [
   'snapshotPieces',
   'snapshotsCut',
   'startsFromSnapshot',
+  'finalSnapshots',
+  'replaysAvoided',
   // Membership and leadership.
   'changesDone',
   'jointPhases',
@@ -108,7 +44,6 @@ const situations = [
   'nodesAdded',
   'nodesReadmitted',
   'moves',
-  'leaderJobsStarted',
   // Network.
   'connectionsBroken',
   'peersLost',
@@ -128,8 +63,6 @@ const situations = [
   'errorsAtOpenSnapshot',
   'errorsAtRead',
   'errorsAtClose',
-  'backupsRestored',
-  'strangers',
   'snapshotsRotted',
   'rotRead',
   'writesRefusedByFullDisk',
@@ -138,11 +71,9 @@ const situations = [
 ] as const;
 
 /** @useDeclaredType */
-export type Situation =
-  | SharedSituation
-  | (typeof situations)[number]
-  | (typeof coordinationSituations)[number]
-  | (typeof replicaSituations)[number];
+export type Situation = SharedSituation | (typeof situations)[number];
+
+const inMemoryOnly: ReadonlySet<string> = new Set(['finalSnapshots', 'replaysAvoided']);
 
 /** Situations that only the key-value store can produce. */
 const kvStoreOnly: ReadonlySet<string> = new Set([
@@ -152,11 +83,8 @@ const kvStoreOnly: ReadonlySet<string> = new Set([
   'handoversUnderLoad',
   'slowLeadersReplaced',
   'slowLeadersKept',
-  ...coordinationSituations,
-  ...replicaSituations,
+  ...inMemoryOnly,
 ]);
-
-const inMemoryOnly: ReadonlySet<string> = new Set(['finalSnapshots', 'replaysAvoided']);
 
 export type Counts = Record<Situation, number>;
 
@@ -172,15 +100,21 @@ export interface MachineKind {
 export class Coverage extends SituationCounter<Situation> {
   readonly strikes: Strikes;
 
+  readonly #features: readonly Feature[];
   readonly #isKvStore: boolean;
   readonly #isOnDisk: boolean;
 
-  constructor(faults: readonly string[], { isKvStore = true, isOnDisk = false }: MachineKind = {}) {
-    super([...situations, ...replicaSituations, ...coordinationSituations]);
+  constructor(
+    faults: readonly string[],
+    { isKvStore = true, isOnDisk = false }: MachineKind = {},
+    features: readonly Feature[] = featureNames.filter((name) => name !== 'coordination'),
+  ) {
+    super(situations);
+    this.#features = features;
     this.#isKvStore = isKvStore;
     this.#isOnDisk = isOnDisk;
     this.strikes = Object.fromEntries(
-      faults.map((fault) => [fault, Object.fromEntries(featureNames.map((feature) => [feature, 0]))]),
+      faults.map((fault) => [fault, Object.fromEntries(features.map((feature) => [feature, 0]))]),
     );
   }
 
@@ -199,7 +133,6 @@ export class Coverage extends SituationCounter<Situation> {
     const pairs = Object.entries(this.strikes).flatMap(([fault, row]) =>
       Object.entries(row)
         .filter(([feature, count]) => count === 0 && areCompatible(fault, feature))
-        .filter(([feature]) => this.#isKvStore || feature !== 'coordination')
         .map(([feature]) => `${fault} with ${feature}`),
     );
     const possible = super.missing.filter((name) => !this.#isOnDisk || !inMemoryOnly.has(name));
@@ -211,10 +144,10 @@ export class Coverage extends SituationCounter<Situation> {
     const row = (name: string, cells: readonly (string | number)[]): string =>
       name.padEnd(24) + cells.map((cell) => String(cell).padStart(13)).join('');
     const rows = Object.entries(this.strikes).map(([fault, counts]) => {
-      const cells = featureNames.map((feature) => (areCompatible(fault, feature) ? (counts[feature] ?? 0) : '-'));
+      const cells = this.#features.map((feature) => (areCompatible(fault, feature) ? (counts[feature] ?? 0) : '-'));
       return row(fault, cells);
     });
-    return [row('faults while in use:', featureNames), ...rows, ...super.table()];
+    return [row('faults while in use:', this.#features), ...rows, ...super.table()];
   }
 
   #strike(fault: string, feature: string, count: number): void {

@@ -13,7 +13,7 @@ export const featureNames = [
   'membership',
   /** Idle groups become quiescent. All clients pause at the same time, so that this happens. */
   'quiescence',
-  /** Clients of the key-value store use leases, TTLs, locks, `once`, transactions, watches and mirrors. */
+  /** Only at the `kv` level of tests/simulate: clients use leases, locks, transactions and watches. */
   'coordination',
 ] as const;
 

@@ -11,7 +11,7 @@ export interface SimulationOptions extends RunOptions {
    * it has a `resultCodec`. It may await promises and event-loop iterations, but not real I/O or timers, because
    * virtual time does not wait for them.
    *
-   * `Date` differs on each node, and the automatic check is off, because equal states may have unequal snapshots.
+   * `Date` differs on each node. The automatic check is off, so equal states may have unequal snapshots.
    *
    * Every query also runs on the initial state. An error that a query throws on purpose counts as its result. The run
    * fails if the error suggests a bug, such as a plain `TypeError`, or if a definition's query is unknown or changes

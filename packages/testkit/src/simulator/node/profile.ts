@@ -6,7 +6,6 @@ import { drawLimits, drawLinks, drawTiming, nodeIds } from '../shared/profile.js
 import type { Limits, Timing } from '../shared/profile.js';
 import type { DiskProfile } from './cluster/disk.js';
 import { faultNames } from './faults/faults.js';
-import { quietTimeouts } from './faults/unhealthy-member.js';
 import { drawFeatures, featuresIn, areCompatible } from './features.js';
 import type { Features } from './features.js';
 import type { NetworkProfile } from './cluster/network.js';
@@ -62,9 +61,9 @@ export interface Profile {
   readonly load: LoadProfile;
   readonly faults: readonly PlannedFault[];
   readonly stormMs: number;
-  readonly autoCheck: boolean;
-  /** Shortens the 10 s before the first automatic check to a few election timeouts. */
+  /** For an extension: shortens the 10 s before the first automatic check to a few election timeouts. */
   readonly checkTimeScale: number;
+  /** For an extension: whether it makes members differ, and repairs them. */
   readonly plantsDifferences: boolean;
   /** See `nameCommands`. */
   readonly hasNamedCommands: boolean;
@@ -73,7 +72,12 @@ export interface Profile {
 }
 
 /** Draws the parameters of a simulation. Without `nodes`, it has from 1 to 9 initial voters. */
-export function drawProfile(rng: Rng, nodes: number | undefined, stormScale = 1): Profile {
+export function drawProfile(
+  rng: Rng,
+  nodes: number | undefined,
+  stormScale = 1,
+  names: readonly string[] = faultNames,
+): Profile {
   const count = nodes ?? rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, 8, 9]);
   const drawn = drawTiming(rng);
   const timing = { ...drawn, stormMs: drawn.stormMs * stormScale };
@@ -131,9 +135,8 @@ export function drawProfile(rng: Rng, nodes: number | undefined, stormScale = 1)
       workMs: heartbeatIntervalMs * 10,
       restMs: features.quiescence ? heartbeatIntervalMs * 30 : 0,
     },
-    faults: drawNodeFaults(rng, timing, features),
+    faults: drawNodeFaults(rng, names, timing, features),
     stormMs,
-    autoCheck: true,
     checkTimeScale: (extra.between(0.5, 4) * electionTimeoutMs.max) / 10_000,
     plantsDifferences: extra.chance(0.3),
     hasNamedCommands: extra.chance(0.4),
@@ -141,8 +144,14 @@ export function drawProfile(rng: Rng, nodes: number | undefined, stormScale = 1)
   };
 }
 
-function drawNodeFaults(rng: Rng, timing: Timing, features: Features): PlannedFault[] {
-  const possible = faultNames.filter((name) => featuresIn(features).every((feature) => areCompatible(name, feature)));
+/**
+ * Number of election timeouts by which an extension's fault is extended, with no other fault starting, in runs with snapshots. A
+ * follower only delays log compaction if the leader stays the same for that long.
+ */
+const quietTimeouts: Readonly<Record<string, number>> = { fullAfterSnapshot: 12 };
+
+function drawNodeFaults(rng: Rng, names: readonly string[], timing: Timing, features: Features): PlannedFault[] {
+  const possible = names.filter((name) => featuresIn(features).every((feature) => areCompatible(name, feature)));
   const { max } = timing.electionTimeoutMs;
   return drawFaults(rng, possible, timing, (name) => {
     const quietMs = features.snapshots ? max * (quietTimeouts[name] ?? 0) : 0;

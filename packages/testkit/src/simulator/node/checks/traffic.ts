@@ -10,19 +10,17 @@ const SILENT_HEARTBEATS = 3;
 /** Checks and counts the messages between nodes, and derives from them which leaders are quiescent. */
 export class Traffic implements NetworkWatcher {
   readonly #world: World;
-  readonly #isForeign: (id: NodeId) => boolean;
   readonly #lastHeartbeats = new Map<NodeId, { readonly at: number; readonly term: Term; readonly quiesce: boolean }>();
 
-  constructor(world: World, isForeign: (id: NodeId) => boolean) {
+  constructor(world: World) {
     this.#world = world;
-    this.#isForeign = isForeign;
   }
 
   sending(from: NodeId, messages: readonly Message[]): void {
-    if (this.#isForeign(from)) return;
+    if (this.#world.members.some(({ id, isReplaced }) => isReplaced && id === from)) return;
     const { invariants, coverage } = this.#world;
     invariants.sending(from, messages);
-    this.#world.leaderJobs.sending(from, messages);
+    this.#world.extension?.sending(from, messages);
     const { counts } = coverage;
     for (const message of messages) {
       countRejection(counts, message);

@@ -38,7 +38,6 @@ export class Admin {
 
   async #snapshot(): Promise<void> {
     const member = this.#rng.pick(this.#scene.members);
-    member.snapshotRequestGeneration = member.generation;
     await this.#ask(member, `${member.id} is asked for a snapshot`, (node) => node.snapshot(this.#timeoutOptions()));
   }
 

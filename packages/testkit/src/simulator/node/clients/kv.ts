@@ -1,6 +1,6 @@
 import { kvV1 } from '@raft/proto';
 import { decodeMessage } from '@raft/proto/internal';
-import { encodeCompareAndSet, encodeDelete, encodeSet } from '@raft/kv';
+import { encodeCompareAndSet, encodeDelete, encodeSet, KvStateMachine } from '@raft/kv';
 import type { KvAnswer, KvPage, KvResult } from '@raft/kv';
 import { checkExactlyOnce } from '../../../checker/exactly-once.js';
 import type { Operation } from '../../../checker/history.js';
@@ -11,24 +11,18 @@ import type { Application } from './application.js';
 import { SimulatedClient } from './caller.js';
 import type { LoadScene, Outcome } from './caller.js';
 import type { AppliedCommand } from '../checks/invariants.js';
-import { MarkedStore } from '../cluster/marked-store.js';
 import type { NodeMember } from '../cluster/member.js';
-import { canonical, textOf } from '../coordination/model.js';
-import { isCoordination } from '../coordination/timeline.js';
+import { describe } from '../../../values.js';
 import { must } from '../../shared/violation.js';
 
 /** Replicates the key-value store. The checkers verify its clients' histories. */
 export function kvApplication(): Application {
   return {
-    // The history is short, so that a watch that falls behind loses its position.
-    createMachine: () => new MarkedStore({ maxHistoryChanges: 12 }),
+    createMachine: () => Object.assign(new KvStateMachine(), { hasIsolatedSnapshots: true }),
     keepsResults: true,
     createClient: (name, rng, scene) => new KvClient(name, rng, scene),
     describe: (value) => JSON.stringify(value) ?? '',
-    contents: async (machine) => {
-      const { items } = machine.query({ type: 'list', prefix: new Uint8Array() }) as KvPage;
-      return canonical([items, machine.query({ type: 'listLeases', after: 0 })]);
-    },
+    contents: async (machine) => describe((machine.query({ type: 'list', prefix: new Uint8Array() }) as KvPage).items),
     check: async (scene, applied) => checkHistory(scene, applied),
   };
 }
@@ -137,6 +131,8 @@ class KvClient extends SimulatedClient {
   }
 }
 
+const textOf = (bytes: Uint8Array | null | undefined): string => new TextDecoder().decode(bytes ?? undefined);
+
 const queryFor = (key: string): unknown => ({ type: 'get', key: new TextEncoder().encode(key) });
 
 function valueIn(answer: unknown): string | null {
@@ -174,11 +170,11 @@ interface Parsed {
 }
 
 function parse({ index, command, result }: AppliedCommand): Parsed | [] {
-  const decoded = decodeMessage(kvV1.Command, command, 'command');
-  if (isCoordination(decoded)) return [];
-  const { set, compareAndSet, delete: remove } = decoded;
+  const { set, compareAndSet, delete: remove } = decodeMessage(kvV1.Command, command, 'command');
   const body = set ?? compareAndSet ?? remove;
-  const key = textOf(body?.key);
+  // The store proposes other commands itself.
+  if (!body) return [];
+  const key = textOf(body.key);
   if (remove !== undefined && remove !== null) return { name: undefined, write: { index, key, value: null } };
   const value = textOf(set?.value ?? compareAndSet?.value);
   const isDone = set !== undefined && set !== null ? true : (result as { readonly swapped: boolean }).swapped;

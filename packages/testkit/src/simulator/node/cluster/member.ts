@@ -1,14 +1,5 @@
 import { createNode, RaftError } from '@raft/core';
-import type {
-  Address,
-  Applied,
-  LogIndex,
-  MembershipChange,
-  NodeId,
-  NodeStatus,
-  RaftNode,
-  RaftNodeOptions,
-} from '@raft/core';
+import type { Address, MembershipChange, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
 import type { DiskLosses, Replica } from '../../shared/disk-losses.js';
 import { membersOf } from '../../shared/ledger.js';
 import type { EventQueue } from '../../shared/event-queue.js';
@@ -18,9 +9,8 @@ import { errorsAt, type NodeDisk } from './disk.js';
 import { LostCallError } from './lost-call.js';
 import { nameCommands } from '../../shared/named-commands.js';
 import type { NodeVictim } from '../faults/scene.js';
-import { HealthChecks } from '../checks/health.js';
 import type { Invariants } from '../checks/invariants.js';
-import type { LeaderJobChecks } from '../checks/leader-jobs.js';
+import type { Extension } from '../extension.js';
 import { watchMachine } from './machine.js';
 import type { Machine } from './machine.js';
 import { MachineHangs } from './machine-hangs.js';
@@ -36,13 +26,6 @@ import { describeBatch } from '../../shared/trace.js';
 import { messageOf, must, Violation } from '../../shared/violation.js';
 
 export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
-
-/** The events that a member reports to the checks of leases, locks and transactions. */
-interface CoordinationChecks {
-  applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
-  checkRestored(node: SimulatedNode, restore: { used: number; backupIndex: number; restoredAt: number }): Promise<void>;
-  readonly timeline: { clockJumped(ms: number): void };
-}
 
 /** A state machine with bytes as commands, and the way to give a node a wrapper of it. */
 export interface Deployed {
@@ -67,15 +50,10 @@ export interface World {
   /** Whether they also have `sync`. */
   readonly checkpoints: boolean;
   readonly agenda: EventQueue;
-  readonly coordination: CoordinationChecks | undefined;
   readonly coverage: Coverage;
-  readonly differences: {
-    attach(id: NodeId, machine: Machine, process: Process): void;
-    allow(id: NodeId, index: LogIndex): void;
-  };
   readonly diskLosses: DiskLosses;
+  readonly extension: Extension | undefined;
   readonly invariants: Invariants;
-  readonly leaderJobs: LeaderJobChecks;
   readonly members: readonly NodeMember[];
   readonly network: Network;
   readonly profile: Profile;
@@ -119,13 +97,10 @@ export class NodeMember implements NodeVictim {
   #machine: Machine;
   readonly stateDisk: StateDisk | undefined;
   readonly #hangs = new MachineHangs();
-  #health: HealthChecks | undefined;
   /** Callbacks that fail the calls in flight when the process ends. */
   readonly #calls = new Set<() => void>();
   /** Whether a node of another cluster runs under this id and address. */
   isReplaced = false;
-  /** The last process that the operator has asked for a snapshot. */
-  snapshotRequestGeneration = 0;
   /** The disk failed during the current process, so the node is allowed to shut down. */
   #mayFail = false;
   /** A restart was requested after such an error, while the process was still running. */
@@ -182,8 +157,9 @@ export class NodeMember implements NodeVictim {
     return { id: this.id, lostStores: [...lost.keys()], hasCorruptSnapshot, logs };
   }
 
-  get pendingCalls(): number {
-    return this.#calls.size;
+  /** When the currently hung call of the state machine began, on the clock of its process. */
+  get hungSince(): number | undefined {
+    return this.#hangs.since;
   }
 
   start(kind: StartKind = 'first'): void {
@@ -195,7 +171,7 @@ export class NodeMember implements NodeVictim {
     const process = this.#process;
     const deployed = this.#world.versions?.deploy(this.id, process);
     const machine = deployed?.machine ?? this.#world.application.createMachine(() => process.wallTime());
-    this.#world.differences.attach(this.id, machine, process);
+    this.#world.extension?.machineCreated(this.id, machine, process);
     this.stateDisk?.restart(this.disk.storeId);
     if (this.#world.checkpoints && kind !== 'first') this.#maybeLoseState();
     const syncClock = this.#world.checkpoints ? process : undefined;
@@ -211,7 +187,7 @@ export class NodeMember implements NodeVictim {
     const watched = watchMachine(this.#machine, {
       applied: (entries, results) => {
         invariants.applied(this.id, entries, results);
-        this.#guard(() => this.#world.coordination?.applied(this, entries, results));
+        this.#guard(() => this.#world.extension?.applied(this, entries, results));
       },
       restored: () => invariants.restored(this.id),
     });
@@ -224,7 +200,7 @@ export class NodeMember implements NodeVictim {
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
       transport,
       stateMachine: deployed?.forNode(stateMachine) ?? stateMachine,
-      autoCheck: profile.autoCheck,
+      autoCheck: this.#world.extension !== undefined,
       // The invariants follow the log from its first entry. The operator level covers a start from the clock.
       bootstrapFromClock: false,
       // Without `isNew`, a sole founder would refuse to add voters. It never bootstraps again after losing its disk.
@@ -243,9 +219,7 @@ export class NodeMember implements NodeVictim {
       },
     } satisfies RaftNodeOptions<Uint8Array, unknown, unknown, unknown>);
     this.#node = node;
-    this.#world.leaderJobs.attach(this.id, node, process);
-    const health = (this.#health = new HealthChecks(process, options));
-    node.on('role', (event) => health.roleEmitted(event));
+    this.#world.extension?.nodeCreated(this.id, node, process, options);
     node.on('snapshot', ({ source, index }) => {
       this.#world.coverage.counts[source === 'taken' ? 'snapshotsTaken' : 'snapshotsInstalled']++;
       this.#note(() => `snapshot ${index} ${source}`);
@@ -445,7 +419,7 @@ export class NodeMember implements NodeVictim {
 
   jump(ms: number): void {
     this.#process.jump(ms);
-    this.#world.coordination?.timeline.clockJumped(ms);
+    this.#world.extension?.clockJumped(ms);
   }
 
   hangMachine(): () => void {
@@ -455,7 +429,7 @@ export class NodeMember implements NodeVictim {
   /** Called after each step in which the process ran, also when the node has stopped. */
   stepped(status: NodeStatus): void {
     this.#membership = status.membership;
-    this.#health?.stepped(status, this.#hangs.since);
+    this.#world.extension?.stepped(this, status);
   }
 
   #newProcess(): Process {

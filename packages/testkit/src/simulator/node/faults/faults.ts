@@ -13,7 +13,6 @@ import type { Fault, FaultTable } from '../../shared/faults.js';
 import { wipe } from '../../shared/wipe.js';
 import type { NodeScene, NodeVictim } from './scene.js';
 import { shortTerms } from './short-terms.js';
-import { fullAfterSnapshot, hangMachine } from './unhealthy-member.js';
 
 /** The node-level faults. Their order affects which ones a seed selects. */
 export const faultTable: FaultTable<NodeScene> = {
@@ -68,27 +67,7 @@ export const faultTable: FaultTable<NodeScene> = {
       },
     };
   },
-  /** Takes a backup that later replaces the cluster, discarding all subsequent changes. */
-  restoreBackup(scene, rng) {
-    const member = rng.pick(scene.members);
-    scene.backUp(member, rng);
-    return { description: `back up ${member.id}`, undo: () => {} };
-  },
   wipe,
-  /** Starts a node with the data directory of another cluster, as an operator may do by mistake. */
-  stranger(scene, rng) {
-    const member = rng.pick(scene.members);
-    const end = scene.replaceWithForeignNode(member, rng);
-    if (end === undefined) return undefined;
-    scene.coverage.counts.strangers++;
-    return {
-      description: `replace ${member.id} with a member of another cluster`,
-      undo() {
-        end();
-        member.restart();
-      },
-    };
-  },
   /**
    * Corrupts the current or next snapshot. The node detects the corruption when it reads the snapshot to send, install
    * or restore it.
@@ -106,7 +85,6 @@ export const faultTable: FaultTable<NodeScene> = {
   },
   fullDisk: (scene, rng) => fillDisk(scene, rng, rng.pick(scene.members)),
   fullLeaderDisk: (scene, rng) => scene.leader && fillDisk(scene, rng, scene.leader),
-  fullAfterSnapshot,
   hangMachine: (scene, rng) => hangMachine(rng.pick(scene.members)),
   hangLeaderMachine: (scene) => scene.leader && hangMachine(scene.leader),
   diskError: (scene, rng) => diskError(rng, rng.pick(scene.members)),
@@ -131,6 +109,10 @@ export const faultTable: FaultTable<NodeScene> = {
 };
 
 export const faultNames: readonly string[] = Object.keys(faultTable);
+
+function hangMachine(member: NodeVictim): Fault {
+  return { description: `hang the state machine of ${member.id}`, undo: member.hangMachine() };
+}
 
 function fillDisk({ coverage }: NodeScene, rng: Rng, { id, disk }: NodeVictim): Fault {
   coverage.counts.disksFull++;

@@ -25,13 +25,6 @@ export interface NodeScene extends WipeScene<NodeVictim> {
   readonly network: Network;
   readonly coverage: Coverage;
   readonly diskLosses: DiskLosses;
-  /**
-   * Stops this node and runs one of another cluster at its address, until the returned function is called. Returns
-   * undefined if that is not possible at the moment.
-   */
-  replaceWithForeignNode(victim: NodeVictim, rng: Rng): (() => void) | undefined;
-  /** Copies this node's disk, to be restored as a new cluster at the end of the run. */
-  backUp(victim: NodeVictim, rng: Rng): void;
   /** Starts a write on this node from a new client. */
   writeThrough(victim: NodeVictim, rng: Rng): void;
 }

@@ -1,18 +1,6 @@
-import type { Rng } from '../../shared/rng.js';
-import type { Fault } from '../../shared/faults.js';
-import type { NodeScene, NodeVictim } from './scene.js';
-
-// Faults after which a member still responds to heartbeats, but does no useful work.
-
-/**
- * Number of election timeouts by which a fault is extended, with no other fault starting, in runs with snapshots. A
- * follower only delays log compaction if the leader stays the same for that long.
- */
-export const quietTimeouts: Readonly<Record<string, number>> = { fullAfterSnapshot: 12 };
-
-export function hangMachine(member: NodeVictim): Fault {
-  return { description: `hang the state machine of ${member.id}`, undo: member.hangMachine() };
-}
+import type { NodeScene } from '../../../packages/testkit/src/simulator/node/faults/scene.js';
+import type { Fault } from '../../../packages/testkit/src/simulator/shared/faults.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 
 /** Keeps a follower down until it may need a snapshot, and fills its disk as soon as it has stored a new one. */
 export function fullAfterSnapshot(scene: NodeScene, rng: Rng): Fault | undefined {

@@ -1,15 +1,13 @@
 import type { JobContext, Message, NodeId, RaftNode } from '@raft/core';
-import type { EventQueue } from '../../shared/event-queue.js';
-import type { Process } from '../../shared/process.js';
-import { Rng } from '../../shared/rng.js';
-import type { Trace } from '../../shared/trace.js';
-import { must } from '../../shared/violation.js';
-import type { Coverage } from '../coverage.js';
-import type { Profile } from '../profile.js';
+import type { EventQueue } from '../../../packages/testkit/src/simulator/shared/event-queue.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import type { Trace } from '../../../packages/testkit/src/simulator/shared/trace.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import type { Profile } from '../../../packages/testkit/src/simulator/node/profile.js';
 
 interface JobScene {
   readonly agenda: EventQueue;
-  readonly coverage: Coverage;
   readonly profile: Profile;
   readonly trace: Trace;
   violated(error: unknown): void;
@@ -30,6 +28,7 @@ interface Run {
  * allow leases have them. They use their own random numbers, which leaves the profile and faults of a seed unchanged.
  */
 export class LeaderJobChecks {
+  readonly counts = { leaderJobsStarted: 0 };
   readonly #world: JobScene;
   readonly #rng: Rng;
   readonly #isEnabled: boolean;
@@ -50,12 +49,12 @@ export class LeaderJobChecks {
 
   attach(id: NodeId, node: Pick<RaftNode<never, unknown, never, unknown>, 'whileLeader'>, process: Process): void {
     if (!this.#isEnabled) return;
-    const { coverage, profile } = this.#world;
+    const { profile } = this.#world;
     node.whileLeader(async (context) => {
       const run = { id, process, context, pauses: process.pauses };
       this.#guard(() => this.#checkStart(run));
       this.#runs.add(run);
-      coverage.counts.leaderJobsStarted++;
+      this.counts.leaderJobsStarted++;
       await new Promise((resolve) => context.signal.addEventListener('abort', resolve));
       // Take a while to return, but less than the node is willing to wait.
       const cleanupMs = this.#rng.between(0, profile.shortestTimeoutMs.min / 2);

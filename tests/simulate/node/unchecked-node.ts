@@ -1,13 +1,13 @@
 import { createNode } from '@raft/core';
 import type { Address, NodeId, Transport } from '@raft/core';
-import type { Rng } from '../../shared/rng.js';
-import { Process } from '../../shared/process.js';
-import type { NodeDisk } from './disk.js';
-import { watchMachine } from './machine.js';
-import type { Machine, MachineWatcher } from './machine.js';
-import type { SimulatedNode, World } from './member.js';
-import type { StateDisk } from './state-disk.js';
-import { SimulatedStorage } from './storage.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import type { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
+import { watchMachine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Machine, MachineWatcher } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { SimulatedNode, World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { StateDisk } from '../../../packages/testkit/src/simulator/node/cluster/state-disk.js';
+import { SimulatedStorage } from '../../../packages/testkit/src/simulator/node/cluster/storage.js';
 
 export interface UncheckedNode {
   readonly node: SimulatedNode;

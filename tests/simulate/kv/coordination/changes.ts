@@ -1,6 +1,6 @@
 import type { LogIndex } from '@raft/core';
 import type { KvChange, KvMirror } from '@raft/kv';
-import { must } from '../../shared/violation.js';
+import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import { textOf } from './model.js';
 import type { ModelChange } from './model.js';
 import type { TimedCommand } from './timeline.js';

@@ -3,10 +3,10 @@ import { onAbort } from '@raft/core/internal';
 import type { Address, Channel, Connector, RequestOptions } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { decodeMessage } from '@raft/proto/internal';
-import type { Process } from '../../shared/process.js';
-import type { Rng } from '../../shared/rng.js';
-import { LostCallError } from '../cluster/lost-call.js';
-import type { NodeMember, SimulatedNode } from '../cluster/member.js';
+import type { Process } from '../../../../packages/testkit/src/simulator/shared/process.js';
+import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
+import { LostCallError } from '../../../../packages/testkit/src/simulator/node/cluster/lost-call.js';
+import type { NodeMember, SimulatedNode } from '../../../../packages/testkit/src/simulator/node/cluster/member.js';
 import type { CoordinationScene } from './scene.js';
 import { SimulatedServer } from './server.js';
 

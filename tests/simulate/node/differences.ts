@@ -1,19 +1,32 @@
 import { InvalidArgumentError, RaftError } from '@raft/core';
 import type { Clock, LogIndex, NodeId, NodeStatus } from '@raft/core';
 import { simulatedChecks } from '@raft/core/internal';
-import { Rng } from '../../shared/rng.js';
-import { messageOf, must } from '../../shared/violation.js';
-import type { LoadScene } from '../clients/caller.js';
-import { LostCallError } from '../cluster/lost-call.js';
-import type { Machine } from '../cluster/machine.js';
-import { createHash, MarkedStore } from '../cluster/marked-store.js';
-import type { NodeMember, World } from '../cluster/member.js';
-import { disagreement, participants } from './agreement.js';
+import { SituationCounter } from '../../../packages/testkit/src/simulator/shared/coverage.js';
+import { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { messageOf, must } from '../../../packages/testkit/src/simulator/shared/violation.js';
+import type { LoadScene } from '../../../packages/testkit/src/simulator/node/clients/caller.js';
+import { LostCallError } from '../../../packages/testkit/src/simulator/node/cluster/lost-call.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import { createHash, MarkedStore } from '../kv/marked-store.js';
+import type { NodeMember, World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import { disagreement, participants } from '../../../packages/testkit/src/simulator/node/checks/agreement.js';
+
+export const differenceSituations = [
+  'autoChecks',
+  'autoChecksInFaults',
+  'differencesPlanted',
+  'differencesReported',
+  'repairsInFaultPhase',
+  'repairsInterrupted',
+  'repairsRefused',
+  'repairsVerified',
+] as const;
 
 type Scene = LoadScene & Pick<World, 'invariants' | 'profile'>;
 
 /** Plants differences between members and repairs them. Fails the run if a check reports one that was not planted. */
 export class Differences {
+  readonly counts = new SituationCounter(differenceSituations, []).counts;
   readonly #scene: Scene;
   readonly #rng: Rng;
   readonly #stores = new Map<NodeId, MarkedStore>();
@@ -35,16 +48,11 @@ export class Differences {
       if (this.#next?.id === id && index > this.#next.after) {
         this.#next = undefined;
         this.#planted.push({ id, index });
-        this.#scene.coverage.counts.differencesPlanted++;
+        this.counts.differencesPlanted++;
         this.#scene.note(() => `** the command at ${index} makes ${id} differ`);
       }
       return this.#planted.findIndex((one) => one.id === id && one.index === index) + 1 || undefined;
     };
-  }
-
-  /** The command at `index` ran in an edited release, so a later check may report a difference. */
-  allow(id: NodeId, index: LogIndex): void {
-    this.#planted.push({ id, index });
   }
 
   stepped({ id, lastCheck }: NodeStatus, isDuringFault: boolean): void {
@@ -57,13 +65,13 @@ export class Differences {
     // The checks of a repair are not automatic.
     if (index <= this.#checkedIndex || this.#scene.profile.plantsDifferences) return;
     this.#checkedIndex = index;
-    this.#scene.coverage.counts.autoChecks++;
-    if (isDuringFault) this.#scene.coverage.counts.autoChecksInFaults++;
+    this.counts.autoChecks++;
+    if (isDuringFault) this.counts.autoChecksInFaults++;
   }
 
   /** Plants and repairs during the fault phase, in which any repair may fail. */
   async run(isOver: () => boolean): Promise<void> {
-    const { coverage, invariants, members, profile } = this.#scene;
+    const { invariants, members, profile } = this.#scene;
     const rng = this.#rng;
     for (;;) {
       if (this.#groups().length < 2) this.#next = { id: rng.pick(members).id, after: invariants.ledger.committedIndex };
@@ -73,8 +81,8 @@ export class Differences {
       const abort = new AbortController();
       if (rng.chance(0.3)) void this.#scene.sleep(this.#timeouts(rng.spread(0.1, 3))).then(() => abort.abort());
       const outcome = await this.#repair(member, this.#timeouts(rng.between(2, 12)), abort.signal);
-      if (!(outcome instanceof Error)) coverage.counts.repairsInFaultPhase += outcome.length;
-      else if (outcome.maybeDone) coverage.counts.repairsInterrupted++;
+      if (!(outcome instanceof Error)) this.counts.repairsInFaultPhase += outcome.length;
+      else if (outcome.maybeDone) this.counts.repairsInterrupted++;
     }
     this.#next = undefined;
   }
@@ -85,13 +93,13 @@ export class Differences {
     const isReporting = ({ status }: NodeMember): boolean => (status?.lastCheck?.differing.length ?? 0) > 0;
     if (this.#groups().length > 1) {
       await this.#until('no automatic check reports the difference', () => this.#groups().flat().every(isReporting));
-      scene.coverage.counts.differencesReported++;
+      this.counts.differencesReported++;
       if (this.#rng.chance(0.5)) await this.#abortTransfer();
       const repaired = await this.#repairWithoutFaults();
       if (repaired === undefined) return;
       must(this.#groups().length === 1, () => 'the members still differ after a repair');
       must(!this.#groups().flat().some(isReporting), () => 'a status still shows a difference after a repair');
-      scene.coverage.counts.repairsVerified++;
+      this.counts.repairsVerified++;
       const member = scene.members.find(({ id }) => id === repaired[0]);
       member?.crash();
       // Unlike a restart, this never loses the database.
@@ -139,7 +147,7 @@ export class Differences {
         return outcome;
       }
       must(outcome instanceof InvalidArgumentError, () => 'a repair does not refuse the state of an outvoted leader');
-      scene.coverage.counts.repairsRefused++;
+      this.counts.repairsRefused++;
       const priority = (id: NodeId): number => scene.profile.priorities[id] ?? 1;
       const successor = common.find(({ id }) => leader.voters.includes(id) && priority(id) >= priority(leader.id));
       if (successor === undefined) return undefined;

@@ -1,10 +1,10 @@
 import { RaftError } from '@raft/core';
 import type { Address } from '@raft/core';
 import { KvClient } from '@raft/kv';
-import { Process } from '../../shared/process.js';
-import type { Rng } from '../../shared/rng.js';
-import { messageOf } from '../../shared/violation.js';
-import type { NodeMember } from '../cluster/member.js';
+import { Process } from '../../../../packages/testkit/src/simulator/shared/process.js';
+import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
+import { messageOf } from '../../../../packages/testkit/src/simulator/shared/violation.js';
+import type { NodeMember } from '../../../../packages/testkit/src/simulator/node/cluster/member.js';
 import { LOCAL_ADDRESS, SimulatedConnector } from './connector.js';
 import type { CoordinationScene } from './scene.js';
 

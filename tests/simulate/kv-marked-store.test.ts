@@ -1,6 +1,6 @@
 import { kvV1 } from '@raft/proto';
 import { expect, test } from 'vitest';
-import { MarkedStore } from '../../src/simulator/node/cluster/marked-store.js';
+import { MarkedStore } from './kv/marked-store.js';
 
 function digestAfterWrites(maxHistoryChanges: number, value: string, mark = 0): Promise<string> {
   const store = new MarkedStore({ maxHistoryChanges });

@@ -5,11 +5,11 @@ import { kvV1 } from '@raft/proto';
 import { memoryStorage } from '@raft/storage-memory';
 import { memoryNetwork } from '@raft/transport-memory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { SimulatedConnector } from '../../src/simulator/node/coordination/connector.js';
-import type { CoordinationScene } from '../../src/simulator/node/coordination/scene.js';
-import { EventQueue } from '../../src/simulator/shared/event-queue.js';
-import { Process } from '../../src/simulator/shared/process.js';
-import { Rng } from '../../src/simulator/shared/rng.js';
+import { SimulatedConnector } from './kv/coordination/connector.js';
+import type { CoordinationScene } from './kv/coordination/scene.js';
+import { EventQueue } from '../../packages/testkit/src/simulator/shared/event-queue.js';
+import { Process } from '../../packages/testkit/src/simulator/shared/process.js';
+import { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 
 // The simulator reports a violation if a node stops while one of its calls is pending.
 it('does not count a request that waits for a leader as a pending call of a stopped node', async () => {

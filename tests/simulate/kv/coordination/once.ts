@@ -1,7 +1,7 @@
 import { AbortedError } from '@raft/core';
 import type { JobContext } from '@raft/core';
 import { LeaseLostError } from '@raft/kv';
-import { messageOf, must } from '../../shared/violation.js';
+import { messageOf, must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import type { ClientProcess } from './client-process.js';
 import { ENDLESS_TTL_MS, ONCE_PREFIX } from './scene.js';
 import type { CoordinationScene } from './scene.js';

@@ -1,12 +1,11 @@
 import { EntryType } from '@raft/core';
 import type { NodeId } from '@raft/core';
 import { decodeConfiguration, encodeConfiguration } from '@raft/core/consensus';
-import { noMembers } from '../../shared/content.js';
-import type { Content } from '../../shared/content.js';
-import type { Rng } from '../../shared/rng.js';
-import { NodeDisk } from './disk.js';
-import type { NodeVictim } from '../faults/scene.js';
-import type { NodeMember, World } from './member.js';
+import { noMembers } from '../../../packages/testkit/src/simulator/shared/content.js';
+import type { Content } from '../../../packages/testkit/src/simulator/shared/content.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
+import type { NodeMember, World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
 import { uncheckedNode } from './unchecked-node.js';
 
 /**
@@ -37,45 +36,20 @@ function startForeignNode({ id, address }: NodeMember, ids: readonly NodeId[], r
 }
 
 /**
- * Replaces a node only while all others have stored the UUID of their cluster: a node without it
- * accepts any leader.
+ * Replaces a node, and returns a function that undoes the replacement. Returns undefined unless all others have stored the
+ * UUID of their cluster, because a node without it accepts any leader.
  */
-export class ForeignNodes {
-  readonly #world: World;
-  /** The nodes that are currently replaced. */
-  readonly #present = new Set<NodeId>();
-
-  constructor(world: World) {
-    this.#world = world;
-  }
-
-  get size(): number {
-    return this.#present.size;
-  }
-
-  has(id: NodeId): boolean {
-    return this.#present.has(id);
-  }
-
-  /**
-   * Replaces a node and returns a function that undoes the replacement, or undefined if it is not currently possible.
-   */
-  replace(members: readonly NodeMember[], victim: NodeVictim, rng: Rng): (() => void) | undefined {
-    const member = members.find((one) => one === victim);
-    const others = members.filter((one) => one !== victim);
-    if (member === undefined || member.isReplaced || !others.every(({ disk }) => knowsItsCluster(disk.durable)))
-      return undefined;
-    member.crash();
-    member.isReplaced = true;
-    const ids = members.map(({ id }) => id);
-    const end = startForeignNode(member, ids, rng, this.#world);
-    this.#present.add(member.id);
-    return () => {
-      end();
-      this.#present.delete(member.id);
-      member.isReplaced = false;
-    };
-  }
+export function replaceWithForeignNode(world: World, member: NodeMember, rng: Rng): (() => void) | undefined {
+  const others = world.members.filter((one) => one !== member);
+  if (member.isReplaced || !others.every(({ disk }) => knowsItsCluster(disk.durable))) return undefined;
+  member.crash();
+  member.isReplaced = true;
+  const ids = world.members.map(({ id }) => id);
+  const end = startForeignNode(member, ids, rng, world);
+  return () => {
+    end();
+    member.isReplaced = false;
+  };
 }
 
 function knowsItsCluster({ entries, hardState, snapshot }: Content): boolean {

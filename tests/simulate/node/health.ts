@@ -1,7 +1,7 @@
 import type { LogIndex, NodeEvents, NodeId, NodeStatus, Term } from '@raft/core';
-import type { Process } from '../../shared/process.js';
-import type { NodeProfile } from '../profile.js';
-import { must } from '../../shared/violation.js';
+import type { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
+import type { NodeProfile } from '../../../packages/testkit/src/simulator/node/profile.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 
 /**
  * A leader stops retaining entries for a stalled follower after four election timeouts. The fifth allows for event-loop

@@ -1,16 +1,16 @@
 import { EntryType, RaftError } from '@raft/core';
 import { encodeRecoveryEntry } from '@raft/core/internal';
 import type { Applied, LogIndex } from '@raft/core';
-import type { Application } from '../clients/application.js';
-import type { Content } from '../../shared/content.js';
-import { NodeDisk } from '../cluster/disk.js';
-import { replay } from '../cluster/machine.js';
-import type { Machine } from '../cluster/machine.js';
-import type { SimulatedNode, World } from '../cluster/member.js';
-import type { StateDisk } from '../cluster/state-disk.js';
-import { uncheckedNode } from '../cluster/unchecked-node.js';
-import type { Rng } from '../../shared/rng.js';
-import { must } from '../../shared/violation.js';
+import type { Application } from '../../../packages/testkit/src/simulator/node/clients/application.js';
+import type { Content } from '../../../packages/testkit/src/simulator/shared/content.js';
+import { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
+import { replay } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { Machine } from '../../../packages/testkit/src/simulator/node/cluster/machine.js';
+import type { SimulatedNode, World } from '../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { StateDisk } from '../../../packages/testkit/src/simulator/node/cluster/state-disk.js';
+import { uncheckedNode } from './unchecked-node.js';
+import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
+import { must } from '../../../packages/testkit/src/simulator/shared/violation.js';
 
 const ID = 'restored';
 /** The operator's wall clock at virtual time 0, in milliseconds. */
@@ -20,6 +20,17 @@ interface Scene extends World {
   readonly application: Application;
   sleep(ms: number): Promise<void>;
 }
+
+export interface Restore {
+  /** The highest log index, and so the highest token, that the lost cluster may have issued. */
+  readonly used: LogIndex;
+  /** The backup has the committed log up to at least this index. */
+  readonly backupIndex: LogIndex;
+  readonly restoredAt: number;
+}
+
+/** Adds checks of a restored cluster that serves requests. */
+type OnRestored = (node: SimulatedNode, restore: Restore) => Promise<void>;
 
 interface Started {
   readonly node: SimulatedNode;
@@ -34,6 +45,7 @@ interface Started {
  */
 export class Backup {
   readonly #scene: Scene;
+  readonly #onRestored: OnRestored;
   readonly #content: Content;
   /** A checkpoint can be recovered only together with the state machine's files. */
   readonly #state: StateDisk | undefined;
@@ -43,7 +55,8 @@ export class Backup {
   /** The commands that the restored state machine has proposed itself, for example to expire leases. */
   readonly #later = new Map<LogIndex, Applied<Uint8Array>>();
 
-  constructor(scene: Scene, disk: NodeDisk, rng: Rng, state: StateDisk | undefined) {
+  constructor(scene: Scene, disk: NodeDisk, rng: Rng, state: StateDisk | undefined, onRestored: OnRestored) {
+    this.#onRestored = onRestored;
     this.#state = state?.copy(disk.storeId);
     this.#scene = scene;
     this.#content = disk.durable.copy();
@@ -65,7 +78,7 @@ export class Backup {
 
   /** `used` is the highest index that clients may hold. Returns the id of a session in the new cluster. */
   async #restoreOnce(used: LogIndex, oldSessions: readonly LogIndex[]): Promise<LogIndex> {
-    const { agenda, coverage, profile, trace } = this.#scene;
+    const { agenda, profile, trace } = this.#scene;
     trace.note(agenda.now, () => `** the backup up to ${this.#content.lastIndex} is recovered`);
     const disk = this.#recoveredDisk();
     const state = this.#state?.copy(disk.storeId);
@@ -95,13 +108,12 @@ export class Backup {
     const session = await node.registerSession(options);
     const lowest = Math.min(session, node.status().membership.index);
     must(lowest > used, () => `the restored cluster assigns index ${lowest}, but the old cluster had reached ${used}`);
-    await this.#scene.coordination?.checkRestored(node, {
+    await this.#onRestored(node, {
       used,
       restoredAt,
       backupIndex: this.#content.hardState.commitIndex,
     });
     kill();
-    coverage.counts.backupsRestored++;
     return session;
   }
 

@@ -1,7 +1,7 @@
 import { LeaseLostError } from '@raft/kv';
 import { type CronContext, cronPrefix, type CronRecord, decodeCronRecord, startCron } from '@raft/kv/internal';
-import type { Rng } from '../../shared/rng.js';
-import { must } from '../../shared/violation.js';
+import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
+import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import { MAX_TTL_TIMEOUTS } from './client.js';
 import { ClientProcess, isExpected } from './client-process.js';
 import type { CoordinationScene } from './scene.js';

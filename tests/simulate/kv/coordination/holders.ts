@@ -1,5 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import { must } from '../../shared/violation.js';
+import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import type { CoordinationScene } from './scene.js';
 import type { Timeline } from './timeline.js';
 

@@ -3,8 +3,8 @@ import { kvService } from '@raft/kv';
 import type { KvNode } from '@raft/kv';
 import { kvV1 } from '@raft/proto';
 import { decodeMessage } from '@raft/proto/internal';
-import { Violation } from '../../shared/violation.js';
-import type { SimulatedNode } from '../cluster/member.js';
+import { Violation } from '../../../../packages/testkit/src/simulator/shared/violation.js';
+import type { SimulatedNode } from '../../../../packages/testkit/src/simulator/node/cluster/member.js';
 import { bytesOf } from './model.js';
 import type { CoordinationScene } from './scene.js';
 

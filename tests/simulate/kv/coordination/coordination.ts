@@ -1,10 +1,11 @@
-import type { Applied, LogIndex } from '@raft/core';
+import type { Applied } from '@raft/core';
 import type { StoreAnswer, StoreResult } from '@raft/kv/internal';
 import { kvV1 } from '@raft/proto';
-import type { Rng } from '../../shared/rng.js';
-import { must } from '../../shared/violation.js';
-import { mayBeDone } from '../clients/caller.js';
-import type { NodeMember, SimulatedNode } from '../cluster/member.js';
+import type { Rng } from '../../../../packages/testkit/src/simulator/shared/rng.js';
+import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
+import { mayBeDone } from '../../../../packages/testkit/src/simulator/node/clients/caller.js';
+import type { NodeMember, SimulatedNode } from '../../../../packages/testkit/src/simulator/node/cluster/member.js';
+import type { Restore } from '../../node/restore.js';
 import { checkCallOrder, checkGrants, checkReads, checkTransactions } from './calls.js';
 import type { GetManyCall, TransactionCall } from './calls.js';
 import { checkWatch } from './changes.js';
@@ -33,14 +34,6 @@ const CATCH_UP_TIMEOUTS = 200;
 
 /** Covers the grace periods of the leader, and its longest delay before it retries a failed expiry. */
 const RETRY_MS = 2500;
-
-interface Restore {
-  /** The highest log index, and so the highest token, that the lost cluster may have issued. */
-  readonly used: LogIndex;
-  /** The backup has the committed log up to at least this index. */
-  readonly backupIndex: LogIndex;
-  readonly restoredAt: number;
-}
 
 /** Runs leases, TTLs, locks, `once`, transactions, watches and mirrors on the key-value store, and checks their guarantees. */
 export class Coordination implements Observations, WatchScene {

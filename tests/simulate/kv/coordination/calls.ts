@@ -1,5 +1,5 @@
 import type { GetManyResult, TransactionResult } from '@raft/kv';
-import { must } from '../../shared/violation.js';
+import { must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import { canonical, textOf } from './model.js';
 import type { ModelKeys } from './model.js';
 import { ONCE_PREFIX } from './scene.js';

@@ -2,7 +2,7 @@ import { RaftError } from '@raft/core';
 import type { LogIndex } from '@raft/core';
 import { HistoryGoneError } from '@raft/kv';
 import type { KvChange, KvMirror } from '@raft/kv';
-import { messageOf, must } from '../../shared/violation.js';
+import { messageOf, must } from '../../../../packages/testkit/src/simulator/shared/violation.js';
 import { changesOf, MirrorCheck, modelChange, selects } from './changes.js';
 import type { Selection, WatchCall } from './changes.js';
 import type { ClientProcess } from './client-process.js';

@@ -1,7 +1,7 @@
 import type { Applied, LogIndex } from '@raft/core';
 import { joined } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
-import { digest } from '../../shared/trace.js';
+import { digest } from '../../../packages/testkit/src/simulator/shared/trace.js';
 
 /**
  * A key-value store with one more byte of state, which snapshots and digests cover but clients never see. Members can
