@@ -56,10 +56,9 @@ const pageSize = 128;
 export async function* listItems(kv: AdapterKv, prefix: string, call: Call): AsyncGenerator<KvItem, void> {
   let after: Uint8Array | undefined;
   do {
-    const page: KvItem[] = [];
-    await call(async (limits) => {
-      for await (const item of kv.list(prefix, { ...limits, after, limit: pageSize })) page.push(item);
-    });
+    const page: KvItem[] = await call((limits) =>
+      Array.fromAsync(kv.list(prefix, { ...limits, after, limit: pageSize })),
+    );
     yield* page;
     after = page[pageSize - 1]?.key;
   } while (after !== undefined);

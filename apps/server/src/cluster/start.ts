@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { HttpServer } from '../node/http-server.js';
 import { certificatesFor } from './certificates.js';
 import { ClusterError } from './cluster-error.js';
@@ -132,8 +133,5 @@ async function firstExit(nodes: readonly NodeProcess[]): Promise<never> {
 }
 
 async function aborted(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise((resolve) => {
-    signal.addEventListener('abort', resolve, { once: true });
-  });
+  if (!signal.aborted) await once(signal, 'abort');
 }

@@ -1,4 +1,4 @@
-import type { Entry, LogBatch, LogIndex } from '@raft/core';
+import type { LogBatch, LogIndex } from '@raft/core';
 import { decodeConfiguration } from '@raft/core/consensus';
 import type { InitialState } from '@raft/core/consensus';
 import { Content } from '../shared/content.js';
@@ -71,18 +71,6 @@ export class Disk extends Content {
     const isCovered = through >= this.base.index && through <= (this.snapshot?.meta.index ?? 0);
     must(isCovered, () => `cannot compact through ${through}: already compacted, or not covered by a snapshot`);
     super.compact(through);
-  }
-
-  /** Reads at least one entry, then as many as fit in `maxBytes`. It stops at the first entry that the log lacks. */
-  read(from: LogIndex, to: LogIndex, maxBytes: number): Entry[] {
-    const found: Entry[] = [];
-    let bytes = 0;
-    for (let entry = this.entry(from); entry !== undefined && entry.index <= to; entry = this.entry(entry.index + 1)) {
-      bytes += entry.data.length;
-      if (found.length > 0 && bytes > maxBytes) break;
-      found.push(entry);
-    }
-    return found;
   }
 
   /** Returns the state that the Raft core starts from. */

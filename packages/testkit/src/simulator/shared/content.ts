@@ -46,6 +46,18 @@ export class Content {
     return index === this.base.index ? this.base.term : this.entry(index)?.term;
   }
 
+  /** Reads at least one entry, then as many as fit in `maxBytes`. It stops at the first entry that the log lacks. */
+  read(from: LogIndex, to: LogIndex, maxBytes: number): Entry[] {
+    const found: Entry[] = [];
+    let bytes = 0;
+    for (let entry = this.entry(from); entry !== undefined && entry.index <= to; entry = this.entry(entry.index + 1)) {
+      bytes += entry.data.length;
+      if (found.length > 0 && bytes > maxBytes) break;
+      found.push(entry);
+    }
+    return found;
+  }
+
   /** Whether the log or the snapshot on this disk includes the entry. */
   holds(index: LogIndex, term: Term): boolean {
     return this.termAt(index) === term || (this.snapshot !== undefined && index <= this.snapshot.meta.index);

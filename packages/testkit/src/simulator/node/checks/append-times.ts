@@ -5,10 +5,8 @@ export class AppendTimes {
   readonly #byTerm = new Map<Term, Map<LogIndex, number>>();
 
   record(entries: readonly Entry[], now: number): void {
-    for (const { index, term } of entries) {
-      const times = this.#byTerm.get(term) ?? new Map<LogIndex, number>();
-      if (!times.has(index)) this.#byTerm.set(term, times.set(index, now));
-    }
+    for (const { index, term } of entries)
+      this.#byTerm.getOrInsertComputed(term, () => new Map()).getOrInsert(index, now);
   }
 
   of({ index, term }: Pick<Entry, 'index' | 'term'>): number | undefined {

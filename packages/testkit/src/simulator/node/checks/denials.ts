@@ -24,7 +24,7 @@ export class Denials {
 
   /** Records that a node has told its caller that this entry was not applied. */
   record(id: NodeId, position: EntryPosition): void {
-    this.#pending.set(id, [...(this.#pending.get(id) ?? []), position]);
+    this.#pending.getOrInsert(id, []).push(position);
   }
 
   /** Checks the reports of a node. The ledger must already have what the node committed in the same step. */

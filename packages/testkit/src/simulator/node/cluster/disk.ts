@@ -27,7 +27,7 @@ export const diskOperations = [
 
 export type DiskOperation = (typeof diskOperations)[number];
 
-interface DiskWrite {
+export interface DiskWrite {
   /** Whether a crash can tear the write, which the next start must then repair. */
   readonly canTear: boolean;
   readonly apply: (content: Content) => void;

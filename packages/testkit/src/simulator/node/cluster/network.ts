@@ -247,13 +247,7 @@ export class Network extends Links<NetworkProfile> {
   /** Groups messages into frames: one per peer, in order. */
   #frames(messages: readonly Message[]): Message[][] {
     if (this.profile.alone) return messages.map((message) => [message]);
-    const frames = new Map<NodeId, Message[]>();
-    for (const message of messages) {
-      const frame = frames.get(message.to);
-      if (frame === undefined) frames.set(message.to, [message]);
-      else frame.push(message);
-    }
-    return [...frames.values()];
+    return [...Map.groupBy(messages, ({ to }) => to).values()];
   }
 
   #sendFrame(sender: Endpoint, group: GroupId, messages: readonly Message[]): void {

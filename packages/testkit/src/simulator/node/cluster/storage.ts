@@ -13,7 +13,6 @@ import type {
 import type { EventQueue } from '../../shared/event-queue.js';
 import type { StoredSnapshot } from '../../shared/content.js';
 import type { NodeDisk, DiskOperation } from './disk.js';
-import type { Mirror } from './mirror.js';
 import type { Process } from '../../shared/process.js';
 
 export interface StorageWatcher {
@@ -80,13 +79,10 @@ export class SimulatedStorage implements Storage {
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
     if (this.#lacksSpaceFor(batch)) return this.#refuse(batch);
     this.#watcher?.appended(batch);
-    return new Promise((resolve) => {
-      this.#disk.write({
-        canTear: true,
-        apply: (content) => content.append(batch),
-        mirror: (mirror) => mirror.append(batch),
-        done: () => this.#process.run('arrival', resolve),
-      });
+    return this.#write({
+      canTear: true,
+      apply: (content) => content.append(batch),
+      mirror: (mirror) => mirror.append(batch),
     });
   }
 
@@ -94,15 +90,7 @@ export class SimulatedStorage implements Storage {
   entries(from: LogIndex, to: LogIndex, maxBytes: number): Promise<Entry[]> {
     const failure = this.#errorOf('entries');
     const { durable } = this.#disk;
-    const found: Entry[] = [];
-    let bytes = 0;
-    for (let index = from; index <= to; index++) {
-      const entry = durable.entry(index);
-      if (entry === undefined) break;
-      bytes += entry.data.length;
-      if (found.length > 0 && bytes > maxBytes) break;
-      found.push(entry);
-    }
+    const found = durable.read(from, to, maxBytes);
     const { index } = durable.base;
     if (failure === undefined) this.#disk.mirror?.entries(from, to, maxBytes, from <= index ? undefined : found);
     return this.#later(() => {
@@ -116,13 +104,10 @@ export class SimulatedStorage implements Storage {
     this.#watcher?.compacting();
     const failure = this.#errorOf('compact');
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
-    return new Promise((resolve) => {
-      this.#disk.write({
-        canTear: false,
-        apply: (content) => content.compact(through),
-        mirror: (mirror) => mirror.compact(through),
-        done: () => this.#process.run('arrival', resolve),
-      });
+    return this.#write({
+      canTear: false,
+      apply: (content) => content.compact(through),
+      mirror: (mirror) => mirror.compact(through),
     });
   }
 
@@ -201,15 +186,7 @@ export class SimulatedStorage implements Storage {
     this.#state = 'closed';
     this.#writer = undefined;
     if (isOpen && failure === undefined)
-      await new Promise<void>((resolve) => {
-        const mirror = (own: Mirror): void => own.close();
-        this.#disk.write({
-          canTear: false,
-          apply: () => {},
-          mirror,
-          done: () => this.#process.run('arrival', resolve),
-        });
-      });
+      await this.#write({ canTear: false, apply: () => {}, mirror: (mirror) => mirror.close() });
     if (this.#disk.owner === this) this.#disk.owner = undefined;
     if (failure !== undefined) await this.#later(() => Promise.reject(failure));
   }
@@ -241,17 +218,19 @@ export class SimulatedStorage implements Storage {
   #commit(snapshot: StoredSnapshot): Promise<void> {
     const failure = this.#errorOf('commit');
     if (failure !== undefined) return this.#later(() => Promise.reject(failure));
-    return new Promise((resolve) => {
-      this.#disk.write({
-        canTear: true,
-        apply: (content) => {
-          content.snapshot = snapshot;
-          this.#disk.nextCorruption = undefined;
-        },
-        mirror: (mirror) => mirror.snapshot(snapshot.meta, snapshot.chunks),
-        done: () => this.#process.run('arrival', resolve),
-      });
+    return this.#write({
+      canTear: true,
+      apply: (content) => {
+        content.snapshot = snapshot;
+        this.#disk.nextCorruption = undefined;
+      },
+      mirror: (mirror) => mirror.snapshot(snapshot.meta, snapshot.chunks),
     });
+  }
+
+  /** Resolves when the write is durable. */
+  #write(write: Omit<DiskWrite, 'done'>): Promise<void> {
+    return new Promise((resolve) => this.#disk.write({ ...write, done: () => this.#process.run('arrival', resolve) }));
   }
 
   #checkWriter(writer: object): void {
