@@ -25,9 +25,7 @@ export function identityOf(pid: number, socket: string | undefined): ProcessIden
 
 /** Whether the identified process still runs. */
 export function isRunning({ pid, started }: ProcessIdentity): boolean {
-  if (identify(pid)?.started === started) return true;
-  // A start time without the zone suffix is in the terminal's time zone.
-  return process.platform !== 'linux' && !started.endsWith(zone) && startedByPs(pid, process.env) === started;
+  return identify(pid)?.started === started;
 }
 
 /** Sends a signal to the identified process only. Returns false if it has ended. */
@@ -61,19 +59,17 @@ function startedOnLinux(pid: number): string | undefined {
   }
 }
 
-const zone = ' UTC';
-
 /** Returns the start time in UTC and English: `ps` uses the time zone and language of its environment. */
-export function startedByPs(pid: number, env?: NodeJS.ProcessEnv): string | undefined {
+export function startedByPs(pid: number): string | undefined {
   try {
     const [state, ...started] = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], {
       encoding: 'utf8',
-      env: env ?? { ...process.env, TZ: 'UTC', LC_ALL: 'C' },
+      env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' },
     })
       .trim()
       .split(/\s+/);
     if (state === undefined || state === '' || state.startsWith('Z')) return undefined;
-    return started.join(' ') + (env === undefined ? zone : '');
+    return `${started.join(' ')} UTC`;
   } catch {
     // `ps` fails if there is no such process.
     return undefined;
