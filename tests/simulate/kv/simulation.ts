@@ -12,7 +12,7 @@ import { SituationCounter } from '../../../packages/testkit/src/simulator/shared
 import { checkOptions } from '../../../packages/testkit/src/simulator/shared/options.js';
 import type { RunResult } from '../../../packages/testkit/src/simulator/shared/options.js';
 import { drawProfile, faultNames } from '../node/profile.js';
-import { ProjectChecks } from '../node/checks.js';
+import { inMemorySituations, ProjectChecks, projectSituations } from '../node/checks.js';
 import { differenceSituations } from '../node/differences.js';
 import { canonical } from './coordination/model.js';
 import { coordinationSituations } from './coordination/scene.js';
@@ -22,7 +22,15 @@ import { MarkedStore } from './marked-store.js';
 export function kvCoverage(machine: MachineKind): SituationCounter {
   const coverage = new Coverage(faultNames, machine, featureNames);
   const added = new SituationCounter(
-    ['leaderJobsStarted', 'backupsRestored', 'strangers', ...differenceSituations, ...coordinationSituations],
+    [
+      'rests',
+      'leadersLostAtRest',
+      'leaderJobsStarted',
+      ...projectSituations,
+      ...(machine.isOnDisk === true ? [] : inMemorySituations),
+      ...differenceSituations,
+      ...coordinationSituations,
+    ],
     [],
   );
   Object.assign(coverage.counts, added.counts);

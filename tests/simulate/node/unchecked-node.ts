@@ -1,5 +1,5 @@
 import { createNode } from '@raft/core';
-import type { Address, NodeId, Transport } from '@raft/core';
+import type { Address, LogIndex, NodeId, Transport } from '@raft/core';
 import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js';
 import { Process } from '../../../packages/testkit/src/simulator/shared/process.js';
 import type { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
@@ -25,7 +25,7 @@ export function uncheckedNode(
   address: Address,
   disk: NodeDisk,
   rng: Rng,
-  watcher?: MachineWatcher,
+  watcher?: MachineWatcher & { recovered(index: LogIndex): void },
   stateDisk?: StateDisk,
 ): UncheckedNode {
   const { agenda, application, network, profile } = world;
@@ -36,6 +36,12 @@ export function uncheckedNode(
   stateDisk?.restart(disk.storeId);
   const machine = stateDisk?.attach(created, () => {}, process) ?? created;
   const watched = watcher === undefined ? machine : watchMachine(machine, watcher);
+  if (watcher !== undefined && machine.recovered !== undefined) {
+    watched.recovered = (index) => {
+      machine.recovered?.(index);
+      watcher.recovered(index);
+    };
+  }
   const node = createNode<Uint8Array, unknown, unknown, unknown>({
     id,
     storage: new SimulatedStorage(disk, process, agenda),

@@ -27,9 +27,13 @@ const situations = [
   'wipedReadmitted',
   'quorumsDestroyed',
   'writesRefused',
+  'rests',
   'quiescentWithoutSome',
   'restartsWhileQuiescent',
   'leadersLeftForDisk',
+  'handoversUnderLoad',
+  'slowLeadersReplaced',
+  'slowLeadersKept',
   'lateTurns',
   'falseReports',
 ] as const;

@@ -8,7 +8,6 @@ const situations = [
   // Raft core.
   'leaderChanges',
   'leadersDoubted',
-  'leadersLostAtRest',
   // Load.
   'writesAcknowledged',
   'writesUnknown',
@@ -35,8 +34,6 @@ const situations = [
   'snapshotPieces',
   'snapshotsCut',
   'startsFromSnapshot',
-  'finalSnapshots',
-  'replaysAvoided',
   // Membership and leadership.
   'changesDone',
   'jointPhases',
@@ -73,18 +70,8 @@ const situations = [
 /** @useDeclaredType */
 export type Situation = SharedSituation | (typeof situations)[number];
 
-const inMemoryOnly: ReadonlySet<string> = new Set(['finalSnapshots', 'replaysAvoided']);
-
 /** Situations that only the key-value store can produce. */
-const kvStoreOnly: ReadonlySet<string> = new Set([
-  'swaps',
-  'swapsRefused',
-  'deletions',
-  'handoversUnderLoad',
-  'slowLeadersReplaced',
-  'slowLeadersKept',
-  ...inMemoryOnly,
-]);
+const kvStoreOnly: ReadonlySet<string> = new Set(['swaps', 'swapsRefused', 'deletions']);
 
 export type Counts = Record<Situation, number>;
 
@@ -102,17 +89,15 @@ export class Coverage extends SituationCounter<Situation> {
 
   readonly #features: readonly Feature[];
   readonly #isKvStore: boolean;
-  readonly #isOnDisk: boolean;
 
   constructor(
     faults: readonly string[],
-    { isKvStore = true, isOnDisk = false }: MachineKind = {},
+    { isKvStore = true }: MachineKind = {},
     features: readonly Feature[] = featureNames.filter((name) => name !== 'coordination'),
   ) {
     super(situations);
     this.#features = features;
     this.#isKvStore = isKvStore;
-    this.#isOnDisk = isOnDisk;
     this.strikes = Object.fromEntries(
       faults.map((fault) => [fault, Object.fromEntries(features.map((feature) => [feature, 0]))]),
     );
@@ -135,8 +120,7 @@ export class Coverage extends SituationCounter<Situation> {
         .filter(([feature, count]) => count === 0 && areCompatible(fault, feature))
         .map(([feature]) => `${fault} with ${feature}`),
     );
-    const possible = super.missing.filter((name) => !this.#isOnDisk || !inMemoryOnly.has(name));
-    return [...possible.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
+    return [...super.missing.filter((name) => this.#isKvStore || !kvStoreOnly.has(name)), ...pairs];
   }
 
   /** Prepends a table of how often each fault (rows) was injected while each feature (columns) was in use. */

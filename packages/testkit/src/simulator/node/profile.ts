@@ -65,7 +65,7 @@ export interface Profile {
   readonly checkTimeScale: number;
   /** For an extension: whether it makes members differ, and repairs them. */
   readonly plantsDifferences: boolean;
-  /** See `nameCommands`. */
+  /** For an extension: whether the node treats the state machine like a definition that logs commands. */
   readonly hasNamedCommands: boolean;
   /** The `retry` option of the clients that have no session. */
   readonly retry: boolean;

@@ -11,7 +11,6 @@ const sharedSituations = [
   'truncations',
   'truncationsUnderWrite',
   'oldTermsCommitted',
-  'rests',
   'leaseReads',
   'snapshotsTaken',
   'snapshotsInstalled',
@@ -21,9 +20,6 @@ const sharedSituations = [
   'leadersRemoved',
   'transfersDone',
   'transfersFailed',
-  'handoversUnderLoad',
-  'slowLeadersReplaced',
-  'slowLeadersKept',
   // Network.
   'messagesLost',
   'messagesDuplicated',

@@ -1,5 +1,4 @@
 import type { NodeId, Term } from '@raft/core';
-import type { SharedCounts } from './coverage.js';
 import type { LinkProfile } from './links.js';
 import type { Timing } from './profile.js';
 import type { Range, Rng } from './rng.js';
@@ -17,7 +16,9 @@ export interface HandoverMember {
 export interface HandoverScene<Member extends HandoverMember> {
   readonly members: readonly Member[];
   readonly leader: Member | undefined;
-  readonly coverage: { readonly counts: SharedCounts };
+  readonly coverage: {
+    readonly counts: Record<'handoversUnderLoad' | 'slowLeadersReplaced' | 'slowLeadersKept', number>;
+  };
   readonly electionTimeoutMs: Range;
   readonly profile: Pick<Timing, 'shortestTimeoutMs'> & {
     readonly priorities: Readonly<Record<NodeId, number>>;

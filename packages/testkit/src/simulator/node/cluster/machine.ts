@@ -1,11 +1,10 @@
-import type { Applied, LogIndex, StateMachine } from '@raft/core';
+import type { Applied, StateMachine } from '@raft/core';
 
 export type Machine = StateMachine<Uint8Array, unknown, unknown, unknown>;
 
 export interface MachineWatcher {
   applied(entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
   restored?(): void;
-  recovered?(index: LogIndex): void;
 }
 
 /** A command, with the cluster's command version at its position in the log. */
@@ -80,11 +79,5 @@ export function watchMachine<Result, Query, Answer>(
       await machine.restore(chunks, index);
       watcher.restored?.();
     },
-    ...(machine.recovered && {
-      recovered(index) {
-        machine.recovered?.(index);
-        watcher.recovered?.(index);
-      },
-    }),
   };
 }

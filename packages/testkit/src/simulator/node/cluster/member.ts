@@ -7,7 +7,6 @@ import type { Coverage } from '../coverage.js';
 import type { Rng } from '../../shared/rng.js';
 import { errorsAt, type NodeDisk } from './disk.js';
 import { LostCallError } from './lost-call.js';
-import { nameCommands } from '../../shared/named-commands.js';
 import type { NodeVictim } from '../faults/scene.js';
 import type { Invariants } from '../checks/invariants.js';
 import type { Extension } from '../extension.js';
@@ -60,8 +59,6 @@ export interface World {
   readonly trace: Trace;
   readonly versions: VersionChecks | undefined;
   addressesOf(ids: readonly NodeId[]): Record<NodeId, Address>;
-  /** Whether the member leads a quiescent group: it sends no heartbeats because there is nothing to do. */
-  leadsQuiescentGroup(member: NodeMember): boolean;
   /** Marks a member whose process ran in this step, so that its invariants are checked. */
   ran(member: NodeMember): void;
   /** Reports a violated invariant from a place that cannot throw. */
@@ -194,7 +191,7 @@ export class NodeMember implements NodeVictim {
     const electionTimeoutMs = drawTimeout(this.#rng, profile.shortestTimeoutMs, profile.node.electionTimeoutMs, kind);
     const options = { ...profile.node, electionTimeoutMs };
     const stateMachine = { ...this.#hangs.attach(watched, process) };
-    if (profile.hasNamedCommands) nameCommands(stateMachine);
+    this.#world.extension?.machineWrapped(stateMachine);
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
       id: this.id,
       storage: new SimulatedStorage(this.disk, process, agenda, this.#watchStorage()),
@@ -294,10 +291,8 @@ export class NodeMember implements NodeVictim {
     if (this.#state === 'down') return;
     const { counts } = this.#world.coverage;
     counts.crashes++;
-    if (this.status?.role === 'leader') {
-      counts.leadersCrashed++;
-      if (this.#world.leadsQuiescentGroup(this)) counts.leadersLostAtRest++;
-    }
+    if (this.status?.role === 'leader') counts.leadersCrashed++;
+    this.#world.extension?.interrupting(this);
     this.#note(() => 'crashes');
     this.#kill();
   }
@@ -377,8 +372,7 @@ export class NodeMember implements NodeVictim {
   #stopped(process: Process, snapshotIndex: number): void {
     if (process !== this.#process || this.#state !== 'stopping') return;
     must(this.#calls.size === 0, () => `${this.id} stopped with ${this.#calls.size} calls still pending`);
-    if (this.#world.profile.hasNamedCommands && this.status!.snapshotIndex > snapshotIndex)
-      this.#world.coverage.counts.finalSnapshots++;
+    if (this.status!.snapshotIndex > snapshotIndex) this.#world.extension?.finalSnapshotTaken();
     this.#world.invariants.snapshotted(this.id);
     this.#note(() => 'has stopped');
     this.#kill();
@@ -406,9 +400,8 @@ export class NodeMember implements NodeVictim {
 
   #pause(pause: (process: Process) => void): void {
     if (!this.isRunning) return;
-    const { counts } = this.#world.coverage;
-    counts.pauses++;
-    if (this.#world.leadsQuiescentGroup(this)) counts.leadersLostAtRest++;
+    this.#world.coverage.counts.pauses++;
+    this.#world.extension?.interrupting(this);
     pause(this.#process);
     this.#world.network.paused(this.id, this.#process);
   }
