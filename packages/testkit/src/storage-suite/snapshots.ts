@@ -63,6 +63,17 @@ async function assertStaysReadable(storage: Storage, meanwhile: () => Promise<vo
   await reader.close();
 }
 
+/** Resolves with false if the storage was closed before the commit. */
+function isCommitted(commit: Promise<void>): Promise<boolean> {
+  return commit.then(
+    () => true,
+    (error: unknown) => {
+      assert.ok(error instanceof RaftError && error.code === 'RAFT_STORAGE_CLOSED', String(error));
+      return false;
+    },
+  );
+}
+
 /** A snapshot size that takes many writes, so that a concurrent call can land between them. */
 const dataBytes = 3_000_000;
 
@@ -302,13 +313,7 @@ export const snapshotCases: readonly StorageCase[] = [
         const index = round + 2;
         const writer = await storage.createSnapshot(snapshotMeta(index));
         await writer.write(pattern(dataBytes, index));
-        const committed = writer.commit().then(
-          () => true,
-          (error: unknown) => {
-            assert.ok(error instanceof RaftError && error.code === 'RAFT_STORAGE_CLOSED', String(error));
-            return false;
-          },
-        );
+        const committed = isCommitted(writer.commit());
         await waitIterations(delay);
         await storage.close();
         ({ storage, restored } = await opened(world));
@@ -331,18 +336,7 @@ export const snapshotCases: readonly StorageCase[] = [
       let current = 1;
       for (const [round, delay] of delays.entries()) {
         const index = round + 2;
-        const write = async (): Promise<void> => {
-          const writer = await storage.createSnapshot(snapshotMeta(index));
-          await writer.write(pattern(dataBytes, index));
-          await writer.commit();
-        };
-        const committed = write().then(
-          () => true,
-          (error: unknown) => {
-            assert.ok(error instanceof RaftError && error.code === 'RAFT_STORAGE_CLOSED', String(error));
-            return false;
-          },
-        );
+        const committed = isCommitted(takeSnapshot(storage, index, [pattern(dataBytes, index)]));
         await waitIterations(delay);
         await storage.close();
         ({ storage, restored } = await opened(world));

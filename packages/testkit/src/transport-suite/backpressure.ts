@@ -1,6 +1,17 @@
 import assert from 'node:assert/strict';
 import { Session } from 'node:inspector/promises';
-import { allArrive, connect, connectedPair, numbered, pattern, piece, startMember, turn, withData } from './world.js';
+import {
+  allArrive,
+  connect,
+  connectedPair,
+  numbered,
+  pattern,
+  piece,
+  setPeers,
+  startMember,
+  turn,
+  withData,
+} from './world.js';
 import type { TransportCase } from './world.js';
 
 /** Returns the memory in use after a garbage collection, in bytes. */
@@ -74,13 +85,7 @@ export const pressureCases: readonly TransportCase[] = [
     async run(stage) {
       const [a, b] = await connectedPair(stage);
       const away = await stage.unusedAddress();
-      a.transport.setPeers(
-        'g',
-        new Map([
-          ['2', b.address],
-          ['3', away],
-        ]),
-      );
+      setPeers(a, { 2: b.address, 3: away });
       for (let i = 1; i <= 200; i += 1) {
         a.transport.send('g', [withData('1', '3', i, pattern(1000, i)), numbered('1', '2', i)]);
       }
@@ -91,13 +96,7 @@ export const pressureCases: readonly TransportCase[] = [
     name: 'the send queue of an unreachable peer is bounded',
     async run(stage) {
       const [a, b] = await connectedPair(stage, { maxQueuedBytes: 5_000_000 });
-      a.transport.setPeers(
-        'g',
-        new Map([
-          ['2', b.address],
-          ['3', await stage.unusedAddress()],
-        ]),
-      );
+      setPeers(a, { 2: b.address, 3: await stage.unusedAddress() });
       await b.transport.close();
       await stage.until(() => a.inbox.down.length > 0, 'peerDown is reported');
       for (const away of ['2', '3']) {
@@ -119,13 +118,7 @@ export const pressureCases: readonly TransportCase[] = [
     async run(stage) {
       const [a, b] = await connectedPair(stage, { maxQueuedBytes: 1_000_000 });
       const c = await startMember(stage, { nodeId: '3', silenceable: true });
-      a.transport.setPeers(
-        'g',
-        new Map([
-          ['2', b.address],
-          ['3', c.address],
-        ]),
-      );
+      setPeers(a, { 2: b.address, 3: c.address });
       await connect(stage, a, c);
       stage.silence(c);
       for (let i = 1; i <= 200; i += 1) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NodeId } from '@raft/core';
-import { connect, inbox, numbered, startMember, startNodes, startPair, turn } from './world.js';
+import { connect, inbox, numbered, setPeers, startMember, startNodes, startPair, turn } from './world.js';
 import type { SuiteNode, TransportStage, TransportCase } from './world.js';
 
 /** Sends to the peers for 50 event-loop iterations, which is long enough to connect. */
@@ -154,14 +154,7 @@ export const peerCases: readonly TransportCase[] = [
     async run(stage) {
       const [a, b, c] = await startNodes(stage, 3);
       for (const peer of [b!, c!]) peer.transport.setPeers('g', new Map());
-      const named = (two: string, three: string): void =>
-        a!.transport.setPeers(
-          'g',
-          new Map([
-            ['2', two],
-            ['3', three],
-          ]),
-        );
+      const named = (two: string, three: string): void => setPeers(a!, { 2: two, 3: three });
       named(c!.address, b!.address);
       await sendForAWhile(a!, '2', '3');
       assert.equal(b!.inbox.messages.length + c!.inbox.messages.length, 0);
@@ -176,13 +169,7 @@ export const peerCases: readonly TransportCase[] = [
       const [a, b] = await startPair(stage);
       const foreignNode = await startMember(stage, { nodeId: '3', clusterId: 'another cluster' });
       foreignNode.transport.setPeers('g', new Map([['1', a.address]]));
-      a.transport.setPeers(
-        'g',
-        new Map([
-          ['2', b.address],
-          ['3', foreignNode.address],
-        ]),
-      );
+      setPeers(a, { 2: b.address, 3: foreignNode.address });
       for (let i = 1; i <= 50; i += 1) {
         foreignNode.transport.send('g', [numbered('3', '1', i)]);
         a.transport.send('g', [numbered('1', '3', i)]);

@@ -199,6 +199,11 @@ export interface SuiteNode extends StartedNode {
   readonly inbox: Inbox;
 }
 
+/** Sets the node's peers in the group `g`. */
+export function setPeers({ transport }: SuiteNode, addresses: Readonly<Record<NodeId, Address>>): void {
+  transport.setPeers('g', new Map(Object.entries(addresses)));
+}
+
 /** Starts a node with an inbox in group `g`. */
 export async function startMember(world: TransportWorld, options: NodeOptions): Promise<SuiteNode> {
   const node = await world.start(options);
