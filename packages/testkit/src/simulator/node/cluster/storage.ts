@@ -12,7 +12,7 @@ import type {
 } from '@raft/core';
 import type { EventQueue } from '../../shared/event-queue.js';
 import type { StoredSnapshot } from '../../shared/content.js';
-import type { NodeDisk, DiskOperation } from './disk.js';
+import type { NodeDisk, DiskOperation, DiskWrite } from './disk.js';
 import type { Process } from '../../shared/process.js';
 
 export interface StorageWatcher {
