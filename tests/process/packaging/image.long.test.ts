@@ -10,6 +10,7 @@ import { launch } from '../support/programs.js';
 
 interface Service {
   readonly command: string;
+  readonly environment: Readonly<Record<string, string>>;
   readonly ports: readonly [string];
   readonly volumes: readonly [string];
 }
@@ -45,9 +46,10 @@ test(
     writeFileSync(join(folder, 'hosts'), nodes.map(({ name, host }) => `${host.address} ${name}\n`).join(''));
     for (const { volumes } of nodes) createVolume(image, join(folder, volumes[0]));
     const up = () =>
-      nodes.map(({ host, command, volumes }) => {
+      nodes.map(({ host, command, environment, volumes }) => {
         const mounts = [...volumes, 'hosts:/etc/hosts'].map((volume) => join(folder, volume));
-        return host.start(...container(image, mounts), ...entrypoint, ...command.split(' '));
+        const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+        return host.start(...container(image, mounts), 'env', ...variables, ...entrypoint, ...command.split(' '));
       });
 
     // The user's machine sees the published ports but cannot resolve the container names.
