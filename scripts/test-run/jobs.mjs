@@ -77,7 +77,7 @@ export const jobs = {
     larger: [
       'apps/client/test/client.slow.test.ts',
       'packages/adapters/test/sick-instance.slow.test.ts',
-      'packages/embedded/test/contract/*.slow.test.ts',
+      'packages/embedded/test/contract/!(oldest-worker|slow-calls).slow.test.ts',
       'packages/embedded/test/healing-clients.slow.test.ts',
       'packages/embedded/test/thread.slow.test.ts',
       'packages/storage-file/test/lock.slow.test.ts',

@@ -1,11 +1,11 @@
 import type { Client } from '@raft/service';
 import { describe, expect, it } from 'vitest';
-import { type Instance, modes } from './modes.js';
+import { type Instance, longModes } from './modes.js';
 
 const appOf = (instance: Instance) =>
   (instance as Instance & { app: Client<['addPadded', number], string, never, never> }).app;
 
-describe.each(modes({ alone: 'shared', mixed: 'thread' }))('$name', ({ start }) => {
+describe.each(longModes('shared', 'thread, with rows'))('$name', ({ start }) => {
   it('returns the results of concurrent commands in order, even if they suddenly become large', async () => {
     await using cluster = await start({ stateMachine: new URL('counter-machine.mjs', import.meta.url) });
     let count = 0;

@@ -6,7 +6,9 @@ import { type Instance, modes } from './modes.js';
 const patient = { timeoutMs: 60_000 };
 const appOf = (instance: Instance) => (instance as unknown as { app: Client<unknown, unknown, unknown, unknown> }).app;
 
-const applicable = modes({ alone: 'shared, thread' }).filter(({ hasRows, isMixed }) => !hasRows && !isMixed);
+const applicable = modes({ alone: 'shared, thread', long: 'connectCluster' }).filter(
+  ({ hasRows, isMixed }) => !hasRows && !isMixed,
+);
 
 describe.each(applicable)('$name', ({ start }) => {
   it.for(variants(['state', 'objects']))(

@@ -12,7 +12,7 @@ interface App {
 const tenant = new AsyncLocalStorage<string>();
 Object.assign(globalThis, { [Symbol.for('test.tenant')]: tenant });
 
-describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start, thread }) => {
+describe.each(modes({ alone: 'plain', mixed: 'thread', long: 'shared, thread' }))('$name', ({ start, thread }) => {
   it('a callback runs in the async context in which it was registered', async () => {
     const seen = new Set<string>();
     const record = (name: string) => (): void => void seen.add(`${name} in ${tenant.getStore()}`);

@@ -4,7 +4,7 @@ import { aborted, manualJob } from '../../../../tests/support/jobs.js';
 import { modes } from './modes.js';
 import { everySecond, forever, lost, read, take, untilLogged, untilWaiting } from './support.js';
 
-describe.each(modes({ alone: 'thread', mixed: 'plain' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'thread', mixed: 'plain', long: 'shared, thread, with rows' }))('$name', ({ start }) => {
   it.concurrent('close lets jobs finish, ends elections, waits and leases, and then rejects new work', async () => {
     await using cluster = await start({ closeGraceMs: forever });
     const { a, b } = cluster;

@@ -4,11 +4,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { makeAuthority } from '../../../../tests/support/certificates.js';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
-import { isLong } from '../../../../tests/support/tier.js';
+import { dividedVariants, isLong } from '../../../../tests/support/tier.js';
 
 const all: JoinOptions[] = [{ thread: true }, {}, { shared: true }, { shared: true, thread: true }];
 
-describe.each(isLong ? all : all.slice(0, 1))('with %j', (mode) => {
+describe.each(dividedVariants(all))('with %j', (mode) => {
   async function start(options: JoinOptions) {
     const [listen, logger] = [`127.0.0.1:${await freeBasePort()}`, vi.fn()];
     const directory = temporaryDirectory();

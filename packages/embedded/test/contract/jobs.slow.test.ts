@@ -4,7 +4,7 @@ import { manualJob } from '../../../../tests/support/jobs.js';
 import { type Instance, modes } from './modes.js';
 import { everySecond, forever, increasing, invalid, untilLogged, untilWaiting } from './support.js';
 
-describe.each(modes({ alone: 'connectCluster', mixed: 'shared' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'connectCluster', mixed: 'shared', long: 'thread, with rows' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 

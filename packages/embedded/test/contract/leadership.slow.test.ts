@@ -7,7 +7,7 @@ import { increasing, take, untilLogged } from './support.js';
 
 const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
-describe.each(modes({ alone: 'shared, thread', mixed: 'plain' }))(
+describe.each(modes({ alone: 'shared, thread', mixed: 'plain', long: 'thread, with rows' }))(
   '$name',
   ({ start, shared = false, isClient = false }) => {
     let a: Instance, b: Instance, c: Instance, lead: TestCluster['lead'];

@@ -1,12 +1,13 @@
 import { joinCluster } from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
-import { expect, it, onTestFinished } from 'vitest';
+import { it } from 'vitest';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
 
-it.each<JoinOptions>([{}, { thread: true }, { shared: true }, { shared: true, thread: true }])(
+it.concurrent.for<JoinOptions>([{}, { thread: true }, { shared: true }, { shared: true, thread: true }])(
   'with %j, the last voter cannot leave until the remaining member has returned',
-  async (mode) => {
+  async (mode, context) => {
+    const { expect, onTestFinished } = context;
     const port = await freeBasePort();
     const discover = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];
     const errors: unknown[] = [];
@@ -16,10 +17,10 @@ it.each<JoinOptions>([{}, { thread: true }, { shared: true }, { shared: true, th
     const voter = {
       discover: [discover[0]!],
       listen: discover[0],
-      directory: temporaryDirectory(),
+      directory: temporaryDirectory(context),
       bootstrapExpect: 1,
     };
-    const learner = { listen: discover[1], directory: temporaryDirectory(), bootstrapExpect: 0 };
+    const learner = { listen: discover[1], directory: temporaryDirectory(context), bootstrapExpect: 0 };
     async function start(options: JoinOptions): ReturnType<typeof joinCluster> {
       const cluster = await joinCluster({ ...common, ...options });
       onTestFinished(() => cluster.close());

@@ -3,7 +3,7 @@ import { aborted, manualJob } from '../../../../tests/support/jobs.js';
 import { type Instance, modes } from './modes.js';
 import { forever, increasing, lockInfo, lost, read, take, untilLogged, untilWaiting } from './support.js';
 
-describe.each(modes({ alone: 'thread', mixed: 'shared' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'thread', mixed: 'shared', long: 'connectCluster, with rows' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 

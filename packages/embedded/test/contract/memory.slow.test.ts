@@ -5,7 +5,7 @@ import { everySecond, forever } from './support.js';
 const full = { code: 'RAFT_MEMORY_FULL' };
 
 // The leader enforces the limit, so a mixed cluster would test only the previous release.
-const applicable = modes({ alone: 'plain' }).filter(({ isMixed }) => !isMixed);
+const applicable = modes({ alone: 'plain', long: 'plain, with rows' }).filter(({ isMixed }) => !isMixed);
 
 describe.each(applicable)('$name', ({ start }) => {
   it('keeps overwrites, leases, locks, once and cron working when application data fills the store', async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { modes } from './modes.js';
 import { forever, read } from './support.js';
 
-describe.each(modes({ alone: 'plain', mixed: 'connectCluster' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', mixed: 'connectCluster', long: 'thread' }))('$name', ({ start }) => {
   it.concurrent('writes continue in call order while the first semaphore waits for a member that is down', async () => {
     await using cluster = await start();
     const { a, b, c } = cluster;

@@ -26,7 +26,7 @@ const behaviors: [string, 'completed' | 'failed' | 'interrupted', Behavior][] = 
   ],
 ];
 
-describe.each(modes({ alone: 'shared', mixed: 'thread' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'shared', mixed: 'thread', long: 'connectCluster' }))('$name', ({ start }) => {
   let a: Instance, b: Instance;
   beforeAll(async () => ({ a, b } = await start()).close);
 

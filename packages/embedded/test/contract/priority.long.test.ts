@@ -1,16 +1,18 @@
 import { defineStateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import type { Cluster, JoinOptions, SharedCluster } from '@raft/embedded';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, it, vi } from 'vitest';
+import type { TestContext } from 'vitest';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
+import { shareOf } from '../../../../tests/support/tier.js';
 
 const limits = { timeoutMs: 60_000 };
 const patiently = { timeout: 60_000 };
 
 /** Returns a function that starts or restarts one of three machines. */
-async function machines(members: string) {
-  const [port, root] = [await freeBasePort(), temporaryDirectory()];
+async function machines(members: string, context: TestContext) {
+  const [port, root] = [await freeBasePort(), temporaryDirectory(context)];
   const peers = Object.fromEntries([1, 2, 3].map((id) => [id, `127.0.0.1:${port + id - 1}`]));
   return async (id: number, options: JoinOptions = {}): Promise<SharedCluster> => {
     const cluster = await joinCluster({
@@ -19,7 +21,7 @@ async function machines(members: string) {
       logger() {},
       ...options,
     });
-    onTestFinished(() => (cluster.kv.close(), cluster.close()));
+    context.onTestFinished(() => (cluster.kv.close(), cluster.close()));
     return cluster;
   };
 }
@@ -27,11 +29,15 @@ async function machines(members: string) {
 const nodeOf = (cluster: SharedCluster) => (cluster as Cluster).node;
 const leads = (cluster: SharedCluster): boolean => nodeOf(cluster).status().role === 'leader';
 
-describe.each(['peers', 'discover'])('priority with %s', (members) => {
-  it.each([{}, { thread: true }, { shared: true }, { shared: true, thread: true }])(
+const memberSources = ['peers', 'discover'];
+const modes: JoinOptions[] = [{}, { thread: true }, { shared: true, thread: true }, { shared: true }];
+
+describe.concurrent.each(memberSources)('priority with %s', (members) => {
+  it.for(shareOf(members, memberSources, modes))(
     'returns leadership to the preferred voter (%j)',
-    async (mode) => {
-      const start = await machines(members);
+    async (mode, context) => {
+      const { expect } = context;
+      const start = await machines(members, context);
       const [preferred, other] = await Promise.all([start(1, { ...mode, priority: 2 }), start(2), start(3)]);
       await preferred.ready(limits);
       await vi.waitFor(async () => {
@@ -43,8 +49,9 @@ describe.each(['peers', 'discover'])('priority with %s', (members) => {
     },
   );
 
-  it('lets two machines lead in turn, while a third at priority 0 votes and may run jobs', async () => {
-    const start = await machines(members);
+  it('lets two machines lead in turn, while a third at priority 0 votes and may run jobs', async (context) => {
+    const { expect } = context;
+    const start = await machines(members, context);
     const stateMachine = defineStateMachine({ initial: {}, commands: {}, queries: {} });
     const [third, ...main] = await Promise.all([
       start(1, { stateMachine, priority: 0 }),

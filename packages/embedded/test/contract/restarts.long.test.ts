@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectCluster } from '@raft/embedded';
 import type { Client } from '@raft/service';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, it } from 'vitest';
 import { shareOf } from '../../../../tests/support/tier.js';
-import { modes } from './modes.js';
+import { longModes } from './modes.js';
 import type { Instance, TestCluster } from './modes.js';
 import { everySecond, forever, take, untilWaiting } from './support.js';
 
@@ -40,12 +40,12 @@ const restarts: Record<string, (cluster: TestCluster) => Promise<Instance>> = {
   },
 };
 
-const selected = modes({ alone: 'shared, thread' });
+const selected = longModes('shared, thread', 'plain, with rows', 'connectCluster');
 
-describe.each(selected)('$name, with a state machine', (mode) => {
-  it.each(shareOf(mode, selected, Object.keys(restarts)))(
+describe.concurrent.each(selected)('$name, with a state machine', (mode) => {
+  it.for(shareOf(mode, selected, Object.keys(restarts)))(
     'watches and everything built on them survive %s under writes',
-    async (name) => {
+    async (name, { expect, onTestFinished }) => {
       await using cluster = await mode.start({ stateMachine });
       const { default: definition } = await import(stateMachine.href);
       const client = await connectCluster({ ...cluster.access, stateMachine: definition, logger() {} });

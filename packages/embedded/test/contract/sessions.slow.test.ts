@@ -6,7 +6,7 @@ import { read } from './support.js';
 
 const stateMachine = new URL('counter-machine.mjs', import.meta.url);
 
-describe.each(modes({ alone: 'plain' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', long: 'shared, thread, with rows' }))('$name', ({ start }) => {
   it('kv and cluster.app keep writing, once and in order, after their sessions have expired', async () => {
     await using cluster = await start({ stateMachine });
     const { a, c } = cluster;

@@ -8,7 +8,7 @@ import { forever } from './support.js';
 
 const patient = { timeoutMs: 60_000 };
 
-describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', mixed: 'thread', long: 'shared, with rows' }))('$name', ({ start }) => {
   let a: Instance, b: Instance;
   beforeAll(async () => ({ a, b } = await start()).close);
 
@@ -29,7 +29,7 @@ describe.each(modes({ alone: 'plain', mixed: 'thread' }))('$name', ({ start }) =
   });
 });
 
-describe.each(modes({ alone: 'plain' }))('a single instance: $name', (mode) => {
+describe.each(modes({ alone: 'plain', long: 'shared, thread' }))('a single instance: $name', (mode) => {
   const { shared = false, thread = false, isClient, hasRows, isMixed, other } = mode;
   // With rows, a new leader serves reads before it accepts commands, so the gate runs that too.
   const machines = hasRows ? ['?rows'] : ['', ...(mode.name === 'plain' ? ['?rows'] : [])];

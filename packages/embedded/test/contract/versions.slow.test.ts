@@ -75,14 +75,21 @@ const allModes = {
   'shared, wrapper': { form: 'wrapper', options: { shared: true } },
 } satisfies Record<string, Mode>;
 
-let rotation = seed;
+const modeNames = Object.keys(allModes);
+const leastRecentFirst = modeNames.map((_, at) => modeNames[(at + seed) % modeNames.length]!);
 
-/** Returns the first mode. The long tier adds a third of those that `applies` accepts, and another third in the next case. */
-function modes(first: keyof typeof allModes, applies = (_mode: Mode): boolean => true): [string, Mode][] {
-  const offset = rotation++;
-  return Object.entries<Mode>(allModes)
-    .filter(([name, mode]) => name === first || (isLong && applies(mode)))
-    .filter(([name], at) => name === first || isExhaustive || (at + offset) % 3 === 0);
+/**
+ * Returns the mode of a case in the gate. The long tier runs one of the other modes that `applies` accepts instead,
+ * choosing the least recently used. `--exhaustive` runs them all.
+ */
+function modes(gate: keyof typeof allModes, applies = (_mode: Mode): boolean => true): [string, Mode][] {
+  if (!isLong) return [[gate, allModes[gate]]];
+  const others = Object.entries<Mode>(allModes).filter(([name, mode]) => name !== gate && applies(mode));
+  if (isExhaustive) return [[gate, allModes[gate]], ...others];
+  const chosen = leastRecentFirst.findIndex((name) => others.some(([other]) => other === name));
+  const [name] = leastRecentFirst.splice(chosen, 1);
+  leastRecentFirst.push(name!);
+  return others.filter(([other]) => other === name);
 }
 
 const patient = { timeoutMs: 60_000 };

@@ -1,8 +1,8 @@
 import { rateLimitStore } from '@raft/adapters/express-rate-limit';
 import { expect, it } from 'vitest';
-import { modes } from './modes.js';
+import { longModes } from './modes.js';
 
-const selected = modes({ alone: 'plain' });
+const selected = longModes('plain', 'shared, thread', 'connectCluster');
 
 it.concurrent.each(selected)('$name: a web store waits for a leader, and detects an outage', async ({ start }) => {
   await using cluster = await start({ electionTimeoutMs: { min: 1000, max: 1500 } });

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { type Instance, modes } from './modes.js';
 import { forever, take } from './support.js';
 
-describe.each(modes({ alone: 'shared, thread' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'shared, thread', long: 'plain, with rows' }))('$name', ({ start }) => {
   let a: Instance, b: Instance, c: Instance;
   beforeAll(async () => ({ a, b, c } = await start()).close);
 
