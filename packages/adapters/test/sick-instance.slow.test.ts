@@ -1,6 +1,6 @@
 import { StorageError } from '@raft/core';
 import { describe, expect, test, vi } from 'vitest';
-import { isLong } from '../../../tests/support/tier.js';
+import { dividedVariants, runsGateCases } from '../../../tests/support/tier.js';
 import { watch } from '../../kv/test/support/outcome.js';
 import { start } from '../../kv/test/support/routed-client.js';
 import { rateLimitStore } from '../src/express-rate-limit.js';
@@ -26,7 +26,7 @@ async function startSick(where: Parameters<typeof start>[0], sick: string, fault
   return { ...cluster, setSick };
 }
 
-describe.each(isLong ? ['hung', 'full'] : ['hung'])('with a %s disk', (fault) => {
+describe.each(dividedVariants(['hung', 'full']))('with a %s disk', (fault) => {
   test.each([
     ['a follower', 'follower'],
     ['the leader', 'leader'],
@@ -72,14 +72,16 @@ describe.each(isLong ? ['hung', 'full'] : ['hung'])('with a %s disk', (fault) =>
   });
 });
 
-test('calls wait for a disk that takes 3 s per write', async () => {
-  const { client, time, run, setSick } = await startSick('leader', 'the sole voter', 'hung');
-  const hits = [];
-  for (let step = 1; step <= 12; step++) {
-    hits.push(rateLimitStore(client, { prefix: 'rate/' }).increment('a'));
-    await time.advance(1000);
-    if (step % 3 === 0) setSick(false);
-    setSick(step < 12);
-  }
-  expect((await run(Promise.all(hits))).at(-1)).toMatchObject({ totalHits: 12 });
-});
+if (runsGateCases) {
+  test('calls wait for a disk that takes 3 s per write', async () => {
+    const { client, time, run, setSick } = await startSick('leader', 'the sole voter', 'hung');
+    const hits = [];
+    for (let step = 1; step <= 12; step++) {
+      hits.push(rateLimitStore(client, { prefix: 'rate/' }).increment('a'));
+      await time.advance(1000);
+      if (step % 3 === 0) setSick(false);
+      setSick(step < 12);
+    }
+    expect((await run(Promise.all(hits))).at(-1)).toMatchObject({ totalHits: 12 });
+  });
+}

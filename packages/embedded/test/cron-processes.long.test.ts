@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { it } from 'vitest';
+import type { TestContext } from 'vitest';
 import { launch, type RunningProgram } from '../../../tests/process/support/programs.js';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { modes } from '../../../tests/support/modes.js';
-import { isLong } from '../../../tests/support/tier.js';
-import { freePeers, temporaryDirectory } from './support.js';
+import { isExhaustive } from '../../../tests/support/tier.js';
+import { freePeers } from './support.js';
 
 interface JobEvent {
   readonly name: 'slow' | 'fast';
@@ -22,11 +24,12 @@ interface Instance {
   exitedAt: number;
 }
 
-const settings = isLong
+// The exhaustive run takes minutes, because it uses the default TTL and grace period.
+const settings = isExhaustive
   ? { slowMs: 20_000, slowPattern: '*/30 * * * * *' }
-  : { slowMs: 1200, slowPattern: '*/2 * * * * *', ttlMs: 1500, closeGraceMs: 100 };
-const skewsMs: Record<string, number> = isLong ? { 1: 0, 2: 4000, 3: -4000 } : { 1: 0, 2: 400, 3: -400 };
-const rounds = isLong ? ['SIGTERM SIGTERM SIGTERM', 'SIGKILL SIGKILL'] : ['SIGTERM SIGKILL'];
+  : { slowMs: 1200, slowPattern: '*/2 * * * * *', ttlMs: 3000, closeGraceMs: 100 };
+const skewsMs: Record<string, number> = isExhaustive ? { 1: 0, 2: 4000, 3: -4000 } : { 1: 0, 2: 400, 3: -400 };
+const rounds = ['SIGTERM SIGTERM SIGTERM', 'SIGKILL SIGKILL'];
 const polling = { timeout: 180_000, interval: 20 };
 
 function eventsOf({ program }: Instance): JobEvent[] {
@@ -47,10 +50,10 @@ function attemptsOf(instances: readonly Instance[], name: JobEvent['name']) {
   return attempts.toSorted((a, b) => a.at - b.at);
 }
 
-async function deployment() {
-  const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);
+async function deployment(context: TestContext) {
+  const [peers, directory] = [await freePeers(3), temporaryDirectory(context)];
   const instances: Instance[] = [];
-  onTestFinished(async () => {
+  context.onTestFinished(async () => {
     for (const { program } of instances) program.kill('SIGKILL');
     await Promise.all(instances.map(({ program }) => program.ended));
   });
@@ -67,8 +70,11 @@ async function deployment() {
   return { peers, instances, start };
 }
 
-it('a deploy that retires a job, with a rollback in the middle, repeats no run', { timeout: 300_000 }, async () => {
-  const { peers, instances, start } = await deployment();
+const concurrently = { concurrent: true, timeout: isExhaustive ? 1_200_000 : 300_000 };
+
+it('a deploy that retires a job, with a rollback in the middle, repeats no run', concurrently, async (context) => {
+  const { expect } = context;
+  const { peers, instances, start } = await deployment(context);
   const old = { slowMs: 300, slowPattern: '*/2 * * * * *', skewMs: 0, closeGraceMs: 5000 };
   const retiring = { ...old, retires: 'slow' };
   const completes = async (name: JobEvent['name'], count: number): Promise<void> => {
@@ -101,8 +107,9 @@ it('a deploy that retires a job, with a rollback in the middle, repeats no run',
   expect(attemptsOf(instances, 'slow').filter(({ time }) => time > retiredAt)).toEqual([]);
 });
 
-it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { timeout: 1_200_000 }, async (mode) => {
-  const { peers, instances, start } = await deployment();
+it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', concurrently, async (mode, context) => {
+  const { expect } = context;
+  const { peers, instances, start } = await deployment(context);
   const runningSlow = () => attemptsOf(instances, 'slow').find(({ endedAt }) => endedAt === Infinity);
   const completedSince = (name: JobEvent['name'], since: number) =>
     attemptsOf(instances, name).find(({ at, isComplete }) => isComplete && at > since);
@@ -140,11 +147,6 @@ it.for(modes)('skewed processes finish runs despite kills (thread: $thread)', { 
       // A time is skipped only because a later one was due as well.
       if (next.attempt === 1) expect(next.at + skewsMs[next.instance.id]!).toBeGreaterThanOrEqual(next.time);
     }
-    if (isLong)
-      console.log(
-        name,
-        attempts.map(({ time, attempt }) => `${(time - attempts[0]!.time) / 1000}#${attempt}`).join(' '),
-      );
   }
   expect(attemptsOf(instances, 'slow').some(({ attempt, isComplete }) => attempt > 1 && isComplete)).toBe(true);
 });

@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startChild } from '../../../scripts/child.mjs';
 import type { Child } from '../../../scripts/child.mjs';
+import { swept } from '../../../tests/support/tier.js';
 import { freePeers, temporaryDirectory } from './support.js';
 
-const modes = [{}, { thread: true }, { shared: true }];
+const modes = swept([{}, { thread: true }, { shared: true }]);
 
 it.for(modes)('a rolling deploy adds a command, with a rollback halfway: %o', { timeout: 240_000 }, async (mode) => {
   const [peers, directory] = await Promise.all([freePeers(3), temporaryDirectory()]);

@@ -2,6 +2,7 @@ import { mock } from 'node:test';
 import { systemClock } from '@raft/core';
 import { realTime } from '@raft/core/internal';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { shareOf } from '../../../tests/support/tier.js';
 import { joinCluster } from '../src/index.js';
 import type { Cluster } from '../src/index.js';
 import { freePeers, temporaryDirectory } from './support.js';
@@ -27,16 +28,20 @@ afterEach(() => {
   mock.timers.reset();
 });
 
-describe.for(['vitest', 'node:test'] as const)('with the fake timers of %s', (name) => {
+const names = ['vitest', 'node:test'] as const;
+
+describe.for(names)('with the fake timers of %s', (name) => {
   const { enable, advance } = fakes[name];
 
-  it.for([
+  const cases = [
     [1, 'before the import'],
     [3, 'before the import'],
     [3, 'before the start'],
     [1, 'after the start'],
     [3, 'after the start'],
-  ] as const)('a cluster of %i works if they are enabled %s', async ([size, when]) => {
+  ] as const;
+
+  it.for(shareOf(name, names, cases))('a cluster of %i works if they are enabled %s', async ([size, when]) => {
     const peers = size === 1 ? undefined : await freePeers(size);
     const ids = Object.keys(peers ?? { 1: '' });
     const directories = ids.map(() => temporaryDirectory());

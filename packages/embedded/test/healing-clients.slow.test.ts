@@ -3,7 +3,7 @@ import { defineStateMachine, type RaftError } from '@raft/core';
 import type { HistoryGoneError, KvClient } from '@raft/kv';
 import { expect, it, onTestFinished } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { dividedVariants, isLong } from '../../../tests/support/tier.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import { aborted } from '../../../tests/support/jobs.js';
 import { freePeers } from './support.js';
@@ -107,7 +107,7 @@ function keepWriting(write: () => Promise<unknown>): () => Promise<{ acknowledge
   };
 }
 
-it.each(isLong ? ['leader', 'follower'] : ['follower'])(
+it.each(dividedVariants(['follower', 'leader']))(
   'clients and jobs carry on when a cluster heals from its %s',
   async (role) => {
     const { survivor, remote, loseMajority } = await startCluster(role);

@@ -1,19 +1,22 @@
 // Situations in which an ephemeral cluster loses its data. Each directory follows its instance, as in a StatefulSet.
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
+import { joinCluster } from '../src/index.js';
 import type { Cluster, JoinOptions } from '../src/index.js';
-import { freePeers, start, temporaryDirectory } from './support.js';
+import { freePeers } from './support.js';
 
 const limits = { timeoutMs: 60_000 };
 const patiently = { timeout: 60_000 };
 
 /** Discovery returns the addresses of the hosts in `listed`. */
-async function createPlatform() {
-  const [addresses, root] = [await freePeers(6), await temporaryDirectory()];
+async function createPlatform(context: TestContext) {
+  const [addresses, root] = [await freePeers(6), temporaryDirectory(context)];
   const platform = {
     listed: [1, 2, 3],
     events: [] as unknown[],
     async run(disk: number, { host = disk, ...options }: JoinOptions & { host?: number } = {}): Promise<Cluster> {
-      const cluster = await start({
+      const cluster = await joinCluster({
         directory: `${root}/${disk}`,
         listen: addresses[host],
         discover: () => platform.listed.map((each) => addresses[each]!),
@@ -21,7 +24,7 @@ async function createPlatform() {
         ...options,
       });
       // The client would wait for a quorum to close its session.
-      onTestFinished(() => cluster.kv.close());
+      context.onTestFinished(() => (cluster.kv.close(), cluster.close()));
       return cluster;
     },
   };
@@ -49,8 +52,8 @@ async function write(instances: Cluster[]): Promise<(later: Cluster[]) => Promis
   };
 }
 
-it('keeps the data through a crash loop and the rollout of its fix to new addresses', async () => {
-  const platform = await createPlatform();
+it.concurrent('keeps the data through a crash loop and the rollout of its fix to new addresses', async (context) => {
+  const platform = await createPlatform(context);
   const old = await Promise.all([1, 2, 3].map((disk) => platform.run(disk)));
   const expectKept = await write(old);
   await Promise.all(old.map(crash));
@@ -71,9 +74,9 @@ it('keeps the data through a crash loop and the rollout of its fix to new addres
   await expectKept([await replace(1)]);
 });
 
-describe('an empty instance that starts before those with the data', () => {
-  it('waits for them with the default bootstrapExpect', async () => {
-    const platform = await createPlatform();
+describe.concurrent('an empty instance that starts before those with the data', () => {
+  it('waits for them with the default bootstrapExpect', async (context) => {
+    const platform = await createPlatform(context);
     const old = await Promise.all([1, 2, 3].map((disk) => platform.run(disk)));
     const expectKept = await write(old);
     for (const { close } of old) await close();
@@ -84,8 +87,8 @@ describe('an empty instance that starts before those with the data', () => {
     await expectKept([added, ...(await Promise.all([1, 2, 3].map((disk) => platform.run(disk))))]);
   });
 
-  async function stoppedSingleInstance() {
-    const platform = await createPlatform();
+  async function stoppedSingleInstance(context: TestContext) {
+    const platform = await createPlatform(context);
     platform.listed = [1];
     const only = await platform.run(1, { bootstrapExpect: 1 });
     const expectKept = await write([only]);
@@ -93,12 +96,12 @@ describe('an empty instance that starts before those with the data', () => {
     return { platform, expectKept };
   }
 
-  it.each([
+  it.for([
     { bootstrapExpect: undefined, listed: [2] },
     { bootstrapExpect: 0, listed: [2] },
     { bootstrapExpect: 1, listed: [1, 2] },
-  ])('waits for a cluster of one with %j', async ({ bootstrapExpect, listed }) => {
-    const { platform, expectKept } = await stoppedSingleInstance();
+  ])('waits for a cluster of one with %j', async ({ bootstrapExpect, listed }, context) => {
+    const { platform, expectKept } = await stoppedSingleInstance(context);
     platform.listed = listed;
     const added = await platform.run(2, { bootstrapExpect });
     await expectWaiting(added);
@@ -106,14 +109,14 @@ describe('an empty instance that starts before those with the data', () => {
     await expectKept([added, await platform.run(1, { bootstrapExpect })]);
   });
 
-  it('forms a second cluster if it discovers only itself with bootstrapExpect 1, and both keep their data', async () => {
-    const { platform, expectKept } = await stoppedSingleInstance();
+  it('forms a second cluster if it discovers only itself with bootstrapExpect 1, and both keep their data', async (context) => {
+    const { platform, expectKept } = await stoppedSingleInstance(context);
     platform.listed = [2];
     const added = await platform.run(2, { bootstrapExpect: 1 });
     const expectSecondKept = await write([added]);
     platform.listed = [1, 2];
     const first = await platform.run(1, { bootstrapExpect: 1 });
-    await expect.poll(() => platform.events, patiently).toContain('other_cluster');
+    await context.expect.poll(() => platform.events, patiently).toContain('other_cluster');
     await expectKept([first]);
     await expectSecondKept([added]);
     expect(first.node.status().clusterUuid).not.toBe(added.node.status().clusterUuid);

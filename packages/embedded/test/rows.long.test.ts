@@ -6,11 +6,13 @@ import { defineTables, proposeTraced, startNode, table } from '@raft/core';
 import type { Logger } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpTransport } from '@raft/transport-tcp';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import type { TestContext } from 'vitest';
+import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { connectCluster, joinCluster } from '../src/index.js';
 import type { JoinOptions } from '../src/index.js';
-import { freePeers, temporaryDirectory } from './support.js';
+import { freePeers } from './support.js';
 
 skipStalls();
 
@@ -67,30 +69,30 @@ type Options = Pick<
   'directory' | 'discover' | 'ephemeral' | 'id' | 'listen' | 'logger' | 'peers' | 'priority'
 >;
 
-async function start(options: Options, stateMachine: ReturnType<typeof bank> = bank()) {
+async function start(context: TestContext, options: Options, stateMachine: ReturnType<typeof bank> = bank()) {
   const cluster = await joinCluster({ logger() {}, ...options, stateMachine });
-  onTestFinished(cluster.close);
+  context.onTestFinished(cluster.close);
   return cluster;
 }
 
-describe("replicate: 'rows'", () => {
-  it.each([
+describe.concurrent("replicate: 'rows'", () => {
+  it.for([
     ['leader', 'memory'],
     ['follower', 'scratch directories'],
-  ])('heals from a surviving %s with %s, under load', async (role, storage) => {
+  ])('heals from a surviving %s with %s, under load', async ([role, storage], context) => {
     const discover = Object.values(await freePeers(3));
     const startAt = async (listen: string) =>
-      start({
+      start(context, {
         discover,
         listen,
         ephemeral: true,
-        ...(storage !== 'memory' && { directory: await temporaryDirectory() }),
+        ...(storage !== 'memory' && { directory: temporaryDirectory(context) }),
       });
     const all = await Promise.all(discover.map(startAt));
     await eventually(() => expect(all.map(({ node }) => node.status().membership.voters.length)).toEqual([3, 3, 3]));
     const survivor = await eventually(() => all.find(({ node }) => node.status().role === role) ?? expect.fail());
     const remote = await connectCluster({ discover, stateMachine: bank, logger() {} });
-    onTestFinished(remote.close);
+    context.onTestFinished(remote.close);
     let seen: Account | null | undefined;
     remote.app.subscribe(['account', 'ada'], (account) => (seen = account));
     await survivor.app.propose(['add'], patient);
@@ -115,11 +117,11 @@ describe("replicate: 'rows'", () => {
     await eventually(async () => expect(await survivor.kv.check()).toMatchObject({ ok: true }));
   });
 
-  it('repairs a member whose rows differ, while writes continue', async () => {
-    const [root, peers] = [await temporaryDirectory(), await freePeers(3)];
+  it('repairs a member whose rows differ, while writes continue', async (context) => {
+    const [root, peers] = [temporaryDirectory(context), await freePeers(3)];
     const { problems, logger } = recordProblems();
     const startAt = (id: string, stateMachine?: ReturnType<typeof bank>) =>
-      start({ id, peers, directory: join(root, id), priority: id === '3' ? 0 : 1, logger }, stateMachine);
+      start(context, { id, peers, directory: join(root, id), priority: id === '3' ? 0 : 1, logger }, stateMachine);
     const [one, , three] = await Promise.all([startAt('1'), startAt('2'), startAt('3')]);
     await three.app.propose(['promiseBonus', 3_600_000], patient);
     await three.node.snapshot();
@@ -147,7 +149,7 @@ describe("replicate: 'rows'", () => {
     expect(new Set(problems)).toEqual(new Set(['replicas_differ']));
   });
 
-  it('accepts a wrapper that keeps apply, whose attach can propose', async () => {
+  it('accepts a wrapper that keeps apply, whose attach can propose', async (context) => {
     const { problems, logger } = recordProblems();
     const machine = bank();
     let propose!: (command: ['add'] | ['fail']) => Promise<unknown>;
@@ -159,18 +161,18 @@ describe("replicate: 'rows'", () => {
         return () => {};
       },
     };
-    const { app } = await start({ ephemeral: true, logger }, wrapper);
+    const { app } = await start(context, { ephemeral: true, logger }, wrapper);
     expect(await app.propose(['add'], patient)).toBe(1);
     expect(await propose(['add'])).toBe(2);
     await expect(propose(['fail'])).rejects.toMatchObject({ cause: expect.any(RangeError) });
     expect(problems).toEqual([]);
   });
 
-  it('traces a command on the leader and on a follower', async () => {
+  it('traces a command on the leader and on a follower', async (context) => {
     const bootstrap = await freePeers(2);
     const options = { bootstrap, transport: tcpTransport, stateMachine: bank, logger() {} };
     const nodes = await Promise.all(['1', '2'].map((id) => startNode({ ...options, id, storage: memoryStorage() })));
-    onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+    context.onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
     for (const [at, node] of nodes.entries()) {
       const seen: unknown[] = [];
       const record = (value: unknown) => seen.push(value);
