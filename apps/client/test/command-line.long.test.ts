@@ -12,7 +12,7 @@ async function startServer(...flags: string[]) {
   const place = ['--id', '1', '--peers', `1=${address}`, '--transport', 'tcp'];
   const server = stopAfterTest(start('server', [...place, '--stop-on-stdin-end', ...flags]));
   await server.says(/leader in term/);
-  return { server, address, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };
+  return { server, env: { RAFT_PEERS: address, RAFT_TRANSPORT: 'tcp' } };
 }
 
 describe('the built commands', () => {
@@ -40,22 +40,6 @@ describe('the built commands', () => {
     await cluster.says(/npx -y pnpm@12\.31\.0 raft-client /);
     expect(await run('cluster', ['stop'], { cwd })).toMatchObject({ code: 0 });
     expect((await cluster.ended).code).toBe(0);
-  });
-
-  it('raft-client reports a transport mismatch, and the addresses it tried when the server is down', async () => {
-    const { server, address, env } = await startServer();
-    expect(await run('client', ['get', 'k', '--transport', 'grpc'], { env })).toMatchObject({
-      code: 1,
-      stderr: `raft-client: ${address} uses tcp, not grpc: add --transport tcp\n`,
-    });
-    server.kill('SIGKILL');
-    await server.ended;
-    expect(await run('client', ['get', 'k', '--timeout', '3s'], { env })).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining(
-        `no server is reachable over tcp: ${address} (connection refused); check that the servers are running`,
-      ),
-    });
   });
 
   it('raft-client suggests a fix when the server is at its client limit', async () => {

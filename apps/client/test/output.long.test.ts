@@ -132,7 +132,7 @@ describe('bench', () => {
   });
 });
 
-describe('command output', () => {
+describe.concurrent('command output', () => {
   let directory: string;
   let server: ServerCluster;
   let env: Record<string, string>;
@@ -183,7 +183,7 @@ describe('command output', () => {
     expect([code, stderr]).toEqual([6, 'raft-client: cannot write output (EFBIG)\n']);
   });
 
-  it("prints a benchmark's partial results after Ctrl-C", async () => {
+  it("prints a benchmark's partial results after Ctrl-C", async ({ expect }) => {
     const program = start('client', ['bench', '--duration', '600', '--warm-up', '0', '--clients', '1'], { env });
     const around = { env, directory, stdout: () => {}, stderr: () => {} };
     await expect.poll(async () => runClient(['get', 'bench/00000001'], around)).toBe(0);

@@ -6,7 +6,7 @@ import { ChannelError, RaftError } from '@raft/core';
 import type { Call, Channel, ChannelErrorCode, Connector, Transport } from '@raft/core';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { encodeError } from '../../../packages/kv/src/wire/response.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
 import { Attempts } from '../src/connection/attempts.js';
@@ -18,7 +18,7 @@ import type { TransportName } from '../src/connection/transports.js';
 import { ServerCluster } from '../../../tests/process/support/cluster.js';
 
 const closing: (() => Promise<void> | void)[] = [];
-afterEach(async () => {
+afterAll(async () => {
   for (const close of closing.splice(0)) await close();
 });
 
@@ -62,18 +62,16 @@ async function listener(connected: () => void = () => {}): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-describe('a client that cannot reach any server', () => {
-  it('lists the addresses it tried and why each failed', async () => {
+describe.concurrent('a client that cannot reach any server', () => {
+  it.each(['grpc', 'tcp'])('lists the addresses it tried over %s, and why each failed', async (transport) => {
     const port = await freeBasePort();
     const peers = `127.0.0.1:${port},127.0.0.1:${port + 1}`;
-    for (const transport of ['grpc', 'tcp']) {
-      const { code, stderr } = await client('get', 'k', '--peers', peers, '--transport', transport, '--timeout', '3s');
-      expect([code, stderr]).toEqual([
-        1,
-        `raft-client: timed out after 3000 ms: no server is reachable over ${transport}: 127.0.0.1:${port} (connection refused), ` +
-          `127.0.0.1:${port + 1} (connection refused); check that the servers are running and that --peers and --transport are correct\n`,
-      ]);
-    }
+    const { code, stderr } = await client('get', 'k', '--peers', peers, '--transport', transport, '--timeout', '3s');
+    expect([code, stderr]).toEqual([
+      1,
+      `raft-client: timed out after 3000 ms: no server is reachable over ${transport}: 127.0.0.1:${port} (connection refused), ` +
+        `127.0.0.1:${port + 1} (connection refused); check that the servers are running and that --peers and --transport are correct\n`,
+    ]);
   });
 
   it.each(['status', 'snapshot', 'configure --all'])('reports the same for %s', async (command) => {
@@ -196,10 +194,10 @@ describe('a client that cannot reach any server', () => {
     };
     for (const [code, message] of errors) expect([code, await connectionsAfter(code, message)]).toEqual([code, 0]);
     await connectionsAfter('RAFT_CHANNEL_LOST', 'any text', 'otherTransport');
-    await expect.poll(() => connections).toBeGreaterThan(0);
+    await vi.waitFor(() => expect(connections).toBeGreaterThan(0));
   });
 
-  it('reports the transport of the only running server', async () => {
+  it('reports the transport of the only running server', async ({ expect }) => {
     const port = await freeBasePort();
     const addresses = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`] as const;
     const onCall = (call: Call): void => call.respond(encodeError(new RaftError('RAFT_UNAUTHENTICATED', 'no token')));

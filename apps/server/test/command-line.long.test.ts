@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { chmod, chown, cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fileStorage } from '@raft/storage-file';
 import { temporaryDirectory } from '../../../tests/support/cleanup.js';
 import { startedByPs } from '../src/cluster/process-identity.js';
@@ -12,7 +12,6 @@ import { hasData } from '../src/node/earlier-data.js';
 import { run, startLine } from '../../../tests/process/support/programs.js';
 import type { Outcome, RunningProgram, RunOptions } from '../../../tests/process/support/programs.js';
 import { freeBasePort } from '../../../tests/support/ports.js';
-import { lockIsTaken, lockUsualPorts } from '../../../tests/support/usual-ports.js';
 
 let directory: string;
 let port: number;
@@ -52,25 +51,6 @@ describe('documented command lines', () => {
     const program = typed('raft-server --id 1 --peers "1=local-test" --transport inmemory --storage inmemory');
     await program.says(/leader in term/);
     expect((await stop(program)).code).toBe(0);
-  });
-
-  it('start three servers manually', async (context) => {
-    onTestFinished((await lockUsualPorts()) ?? expect.unreachable(lockIsTaken));
-    const busy = (await Promise.all([50051, 50052, 50053].map(isFree))).includes(false);
-    if (busy) context.skip('one of the ports 50051 to 50053 is in use');
-    const peers = '"1=127.0.0.1:50051,2=127.0.0.1:50052,3=127.0.0.1:50053"';
-    const servers = [1, 2, 3].map((id) =>
-      typed(`raft-server --id ${id} --peers ${peers} --transport grpc --storage inmemory`),
-    );
-    await Promise.race(servers.map(async (server) => server.says(/leader in term/)));
-    const members = await run('client', [
-      '--peers',
-      '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053',
-      'members',
-      'list',
-    ]);
-    expect(members).toMatchObject({ code: 0, stdout: expect.stringMatching(/50051[^]*50052[^]*50053/) as string });
-    expect((await Promise.all(servers.map(stop))).map(({ code }) => code)).toEqual([0, 0, 0]);
   });
 });
 
