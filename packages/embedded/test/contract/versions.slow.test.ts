@@ -219,8 +219,8 @@ async function expectTime(app: App): Promise<void> {
 }
 
 // Each case starts its own cluster. With all modes at once, over a hundred members would share this event loop, and each
-// iteration would take longer than their election timeout.
-vi.setConfig({ maxConcurrency: 6 });
+// iteration would take longer than their election timeout. The modes of the long tier need more CPU time than the gate's.
+vi.setConfig({ maxConcurrency: isLong ? 3 : 6 });
 
 describe.concurrent('a versioned stateMachine', () => {
   it.for(modes('plain'))('migrates and splits in rolling deploys, and then runs an alarm (%s)', async ([, mode]) => {
