@@ -1,8 +1,7 @@
 // Ephemeral instances run a job every second and a counter under a lock, while the platform replaces them.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { modes } from '../../support/modes.js';
-import { isLong, swept } from '../../support/tier.js';
+import { isExhaustive, swept } from '../../support/tier.js';
 import { discover, expectNoDuplicateRun, expectNoLostIncrement, Platform, readCounter } from '../support/platform.js';
 import type { Instance } from '../support/platform.js';
 
@@ -28,8 +27,7 @@ test.for(swept(modes.toReversed()))(
       await action();
       await platform.settle();
       const seconds = ((Date.now() - from) / 1000).toFixed(1);
-      // Let the job run in this state.
-      if (isLong) await sleep(2000);
+      await platform.jobsHaveRun();
       report.push(`${name}: took ${seconds} s, longest write pause ${platform.longestPauseMs(from)} ms`);
       const problems = platform
         .problems(checkedUntil)
@@ -45,27 +43,23 @@ test.for(swept(modes.toReversed()))(
     const kv = await platform.connect();
     await kv.set('kept', 'yes');
 
-    if (isLong) {
-      await phase('surge rolling deploy', async () => {
-        for (const old of instances.slice()) {
-          await start(1);
-          await old.stop();
-        }
-      });
-      await phase('3 to 10', () => start(7));
-      await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
-    }
+    await phase('surge rolling deploy', async () => {
+      for (const old of instances.slice()) {
+        await start(1);
+        await old.stop();
+      }
+    });
+    await phase('3 to 10', () => start(7));
+    await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
     await phase('blue-green', async () => {
       const blue = instances.slice();
       await start(3);
       await stop(blue);
     });
-    if (isLong) {
-      await phase('3 to 2', () => instances[0]!.stop());
-      await phase('2 to 1', () => votersFirst()[0]!.stop());
-      await phase('1 to 3', () => start(2));
-    }
-    for (let kill = 1; kill <= (isLong ? 3 : 1); kill++) {
+    await phase('3 to 2', () => instances[0]!.stop());
+    await phase('2 to 1', () => votersFirst()[0]!.stop());
+    await phase('1 to 3', () => start(2));
+    for (let kill = 1; kill <= (isExhaustive ? 3 : 2); kill++) {
       await phase(`kill ${kill} and replace`, async () => {
         killed.push(instances[0]!.host);
         await instances[0]!.stop('SIGKILL');
@@ -74,7 +68,6 @@ test.for(swept(modes.toReversed()))(
     }
 
     const endedAt = Date.now();
-    await platform.jobsHaveRun();
     await expect.poll(() => platform.events('incremented').at(-1)?.at).toBeGreaterThan(endedAt);
     const acknowledged = Math.max(...platform.events('incremented').map(({ value }) => value));
     expect(await readCounter(kv)).toBeGreaterThanOrEqual(acknowledged);

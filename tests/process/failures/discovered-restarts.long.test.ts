@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { modes } from '../../support/modes.js';
+import { swept } from '../../support/tier.js';
 import {
   discover,
   expectNoDuplicateRun,
@@ -24,30 +25,35 @@ async function nextIncrement(platform: Platform): Promise<number> {
   return next()!.value;
 }
 
-test.for(modes)('a stopped cluster starts again at new addresses (thread: $thread)', async ({ thread }, context) => {
-  const platform = await Platform.create(context);
-  const startAll = () =>
-    Promise.all(ids.map((id) => platform.start({ thread, discover, directory: join(parent, `moved-${thread}`, id) })));
-  const before = await startAll();
-  await platform.settle();
-  const kv = await platform.connect();
-  await kv.set('kept', 'yes');
-  const counter = await nextIncrement(platform);
-  await Promise.all(before.map((instance) => instance.stop()));
+test.for(swept(modes))(
+  'a stopped cluster starts again at new addresses (thread: $thread)',
+  async ({ thread }, context) => {
+    const platform = await Platform.create(context);
+    const startAll = () =>
+      Promise.all(
+        ids.map((id) => platform.start({ thread, discover, directory: join(parent, `moved-${thread}`, id) })),
+      );
+    const before = await startAll();
+    await platform.settle();
+    const kv = await platform.connect();
+    await kv.set('kept', 'yes');
+    const counter = await nextIncrement(platform);
+    await Promise.all(before.map((instance) => instance.stop()));
 
-  const after = await startAll();
-  await platform.settle();
-  expect(after.map(({ id }) => id)).toEqual(before.map(({ id }) => id));
-  expect(await nextIncrement(platform)).toBeGreaterThan(counter);
-  expect(await kv.get('kept')).toBeDefined();
-  const addresses = Object.fromEntries(after.map(({ id, host }) => [id, `${host}:${port}`]));
-  await expect.poll(async () => (await kv.members()).addresses).toEqual(addresses);
-  await expect.poll(() => platform.events('run').at(-1)?.host).toBeOneOf(after.map(({ host }) => host));
-  await Promise.all(after.map((instance) => instance.stop()));
-  expectNoDuplicateRun(platform);
-  // The majority may have stopped before it acknowledged the lock holder's write.
-  expectNoLostIncrement(platform, 1);
-});
+    const after = await startAll();
+    await platform.settle();
+    expect(after.map(({ id }) => id)).toEqual(before.map(({ id }) => id));
+    expect(await nextIncrement(platform)).toBeGreaterThan(counter);
+    expect(await kv.get('kept')).toBeDefined();
+    const addresses = Object.fromEntries(after.map(({ id, host }) => [id, `${host}:${port}`]));
+    await expect.poll(async () => (await kv.members()).addresses).toEqual(addresses);
+    await expect.poll(() => platform.events('run').at(-1)?.host).toBeOneOf(after.map(({ host }) => host));
+    await Promise.all(after.map((instance) => instance.stop()));
+    expectNoDuplicateRun(platform);
+    // The majority may have stopped before it acknowledged the lock holder's write.
+    expectNoLostIncrement(platform, 1);
+  },
+);
 
 test('a rolling restart switches from peers to discover', async (context) => {
   const platform = await Platform.create(context);

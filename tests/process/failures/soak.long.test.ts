@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freeBasePort } from '../../support/ports.js';
+import { shareOf } from '../../support/tier.js';
 import { runMembers } from '../support/members.js';
 import type { MembersOptions } from '../support/members.js';
 import { runMemory } from '../support/memory.js';
@@ -41,7 +42,12 @@ function printReport(report: unknown): void {
 
 type Run<Options> = Omit<Options, 'directory' | 'basePort'>;
 
-describe.runIf(soak === null || soak.members)('membership changes under load', () => {
+/** Registers a suite, unless `pnpm soak` has selected another one. */
+function describeSoak(name: keyof SoakRun, title: string, suite: () => void): void {
+  if (soak === null || name in soak) describe(title, suite);
+}
+
+describeSoak('members', 'membership changes under load', () => {
   const small: Run<MembersOptions>[] = [
     {
       transport: 'tcp',
@@ -66,7 +72,7 @@ describe.runIf(soak === null || soak.members)('membership changes under load', (
   );
 });
 
-describe.runIf(soak === null || soak.wiped)('a node that was wiped', () => {
+describeSoak('wiped', 'a node that was wiped', () => {
   const small: Run<WipedOptions>[] = [
     {
       transport: 'tcp',
@@ -90,7 +96,7 @@ describe.runIf(soak === null || soak.wiped)('a node that was wiped', () => {
   );
 });
 
-describe.runIf(soak === null || soak.memory)('many writes with snapshots enabled', () => {
+describeSoak('memory', 'many writes with snapshots enabled', () => {
   const flags = ['--snapshot-threshold', '1000', '--retained-entries', '100'];
   const small: Run<MemoryOptions>[] = [
     { transport: 'tcp', storage: 'simplefile', writes: 5000, callers: 64, valueBytes: 256, keys: 1000, flags },
@@ -107,12 +113,12 @@ describe.runIf(soak === null || soak.memory)('many writes with snapshots enabled
   );
 });
 
-describe.runIf(soak === null || soak.disk)('writing many times the size of the log', () => {
+describeSoak('disk', 'writing many times the size of the log', () => {
   const load = { processes: 1, callers: 32, valueBytes: 32 * 1024, bytes: 2 ** 30, logBytes: 2 ** 27 };
-  const small: Run<SustainedOptions>[] = (['simplefile', 'level'] as const).flatMap((storage) => [
-    { ...load, storage, groups: 1 },
-    { ...load, storage, groups: 8 },
-  ]);
+  const storages = ['simplefile', 'level'] as const;
+  const small: Run<SustainedOptions>[] = storages.flatMap((storage) =>
+    shareOf(storage, storages, [1, 8]).map((groups) => ({ ...load, storage, groups })),
+  );
   it.each(soak?.disk ? [soak.disk] : small)(
     'keeps the directory within four times the log, with $storage and $groups groups',
     { timeout },

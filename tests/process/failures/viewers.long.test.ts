@@ -1,4 +1,3 @@
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
 import { startChild } from '../../../scripts/child.mjs';
 import type { Child } from '../../../scripts/child.mjs';
@@ -7,8 +6,6 @@ import { freeBasePort } from '../../support/ports.js';
 const program = new URL('../support/seat-map.mjs', import.meta.url);
 const audience = { clients: 100, publicPages: 5, personalPages: 5 };
 const polling = { interval: 100, timeout: 60_000 };
-/** Half the shortest default election timeout. */
-const STALL_MS = 250;
 
 interface Leader {
   readonly id: string;
@@ -61,14 +58,9 @@ async function failOver(): Promise<{ before: Leader[]; after: Leader[]; problems
 test(
   'killing the leader under 1,000 remote subscriptions elects one leader, and every subscriber gets the latest result',
   { timeout: 600_000 },
-  async ({ skip }) => {
-    // This process only waits, so a delay of its event loop is a stall of the machine, which may cause an election too.
-    const delays = monitorEventLoopDelay();
-    delays.enable();
-    const { after, before, problems } = await failOver().finally(() => delays.disable());
+  async () => {
+    const { after, before, problems } = await failOver();
     expect(problems).toEqual([]);
-    const stalledMs = Math.round(delays.max / 1e6);
-    skip(before.length + after.length > 1 && stalledMs > STALL_MS, `the machine stalled for ${stalledMs} ms`);
     expect(before).toEqual([]);
     // Terms are not counted, because a split vote between the two survivors is possible under any load.
     expect(after).toHaveLength(1);

@@ -7,13 +7,13 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { startChild } from '../../../scripts/child.mjs';
 import type { Child } from '../../../scripts/child.mjs';
 import { freeBasePort } from '../../support/ports.js';
-import { isLong } from '../../support/tier.js';
+import { isExhaustive } from '../../support/tier.js';
 
 const program = fileURLToPath(new URL('../support/job-node.mjs', import.meta.url));
 const ids = ['1', '2', '3'];
 const kinds = ['kill', 'partition', 'SIGSTOP', 'blocked event loop', 'transfer', 'graceful stop'] as const;
 type Kind = (typeof kinds)[number];
-const faultCount = isLong ? 50 : kinds.length;
+const faultCount = isExhaustive ? 50 : 3 * kinds.length;
 /** Long enough for the other nodes to elect a leader even after a split vote. */
 const BLOCK_MS = 3000;
 /** How long the job takes to return in a handover. An idle successor would start sooner if nothing held it back. */

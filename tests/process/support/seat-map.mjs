@@ -5,9 +5,11 @@ import { connect, nodeService } from '@raft/service';
 import { memoryStorage } from '@raft/storage-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
 import { emit, serve } from '../../../scripts/child.mjs';
+import { stallFreeClock } from '../../support/stall-free-clock.ts';
 
 const { id, peers } = JSON.parse(process.argv[2]);
 const cell = new Int32Array(new SharedArrayBuffer(4));
+const clock = stallFreeClock();
 
 const shop = defineTables({
   version: 1,
@@ -18,6 +20,8 @@ const shop = defineTables({
     seats(db, page) {
       // Blocks the event loop for 1 ms, but leaves the cores to the other processes.
       Atomics.wait(cell, 0, 0, 1);
+      // The clock skips a long gap between two readings as a stall of the machine. Time spent in queries must count.
+      clock.now();
       return { page, sold: db.events.get('concert')?.sold ?? 0 };
     },
   },
@@ -27,6 +31,7 @@ async function member() {
   const node = await startNode({
     id,
     bootstrap: peers,
+    clock,
     transport: tcpTransport,
     storage: memoryStorage(),
     stateMachine: shop(),
