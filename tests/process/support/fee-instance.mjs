@@ -7,7 +7,8 @@ import machine from './fee-machine.mjs';
 const options = JSON.parse(process.argv[2]);
 const hasApp = process.env.MACHINE !== 'store';
 if (hasApp) options.stateMachine = options.thread ? new URL('fee-machine.mjs', import.meta.url) : machine;
-const cluster = await joinCluster(options);
+// An election aborts a repair, and many clusters share the machine.
+const cluster = await joinCluster({ ...options, electionTimeoutMs: { min: 2000, max: 3000 } });
 const limits = { timeoutMs: 60_000 };
 await cluster.ready(limits);
 

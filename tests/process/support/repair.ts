@@ -12,7 +12,7 @@ export async function writeDuring(
   const done = new AbortController();
   let written = 0;
   const writing = writers.map(async (write) => {
-    for (; !done.signal.aborted; await sleep(20)) {
+    for (; !done.signal.aborted; await sleep(100)) {
       await write();
       written++;
     }

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { shareOf } from '../../support/tier.js';
+import { shareOf, swept } from '../../support/tier.js';
 import { apis, dormantAccount, ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { Api, AppRelease } from '../support/ledger-cluster.js';
 
@@ -50,7 +50,9 @@ describe.for(apis)('%s', (api) => {
       expect(cluster.failedWrites).toEqual([]);
     },
   );
+});
 
+describe.for(swept(apis.toReversed()))('%s', (api) => {
   it('a migration that fails only after the switch loses nothing once a fixed release starts', async () => {
     // With logged commands, every member migrates the object when it applies the command.
     const replicate = 'commands';

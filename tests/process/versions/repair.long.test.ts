@@ -1,15 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { temporaryDirectory } from '../../support/cleanup.js';
+import { describe, expect, test, vi } from 'vitest';
 import { freeBasePort } from '../../support/ports.js';
-import { shareOf } from '../../support/tier.js';
+import { shareOf, swept } from '../../support/tier.js';
 import { ServerCluster } from '../support/cluster.js';
 import { repairUnderWrites, startFeeCluster } from '../support/fee-cluster.js';
 import type { FeeMode } from '../support/fee-cluster.js';
 import { run } from '../support/programs.js';
 import { waitForCheck } from '../support/repair.js';
 
-const timeout = 180_000;
+// The tests mostly wait for the first automatic check.
+vi.setConfig({ maxConcurrency: 11 });
+
 /** The first automatic check is due at most 15 seconds after the first write. */
 const afterFirstCheckMs = 17_000;
 
@@ -33,34 +34,31 @@ const modes: [string, Omit<FeeMode, 'machine'>][] = [
 ];
 const names = modes.map(([name]) => name);
 
-describe.each(modes)('joinCluster (%s)', { timeout }, (name, mode) => {
-  test.concurrent.for(shareOf(name, names, ['defineStateMachine', 'defineObjects']))(
+describe.concurrent.each(modes)('joinCluster (%s)', (name, mode) => {
+  test.for(shareOf(name, names, ['defineStateMachine', 'defineObjects']))(
     'detects and repairs a difference in %s under writes',
     (machine, context) => repairUnderWrites({ ...mode, machine }, context),
   );
-
-  test.concurrent('checks the store by default', async (context) => {
-    const { addresses } = await startFeeCluster({ ...mode, machine: 'store' }, context);
-    await waitForCheck(addresses, []);
-  });
-
-  test.concurrent('does not check with autoCheck: false', async (context) => {
-    const { addresses } = await startFeeCluster({ ...mode, machine: 'store', autoCheck: false }, context);
-    await expectNoCheck(addresses);
-  });
 });
 
-test.for([true, false])(
+test.concurrent.for(swept(modes))('joinCluster (%s) checks the store by default', async ([, mode], context) => {
+  const { addresses } = await startFeeCluster({ ...mode, machine: 'store' }, context);
+  await waitForCheck(addresses, []);
+});
+
+test.concurrent.for(swept(modes.toReversed()))(
+  'joinCluster (%s) does not check with autoCheck: false',
+  async ([, mode], context) => {
+    const { addresses } = await startFeeCluster({ ...mode, machine: 'store', autoCheck: false }, context);
+    await expectNoCheck(addresses);
+  },
+);
+
+test.concurrent.for([true, false])(
   'raft-server checks unless --auto-check=false (default: %s)',
-  { timeout },
-  async (isDefault) => {
+  async (isDefault, { onTestFinished }) => {
     const basePort = await freeBasePort();
-    const cluster = new ServerCluster({
-      transport: 'tcp',
-      storage: 'inmemory',
-      directory: temporaryDirectory(),
-      basePort,
-    });
+    const cluster = new ServerCluster({ transport: 'tcp', storage: 'inmemory', directory: '', basePort });
     onTestFinished(() => cluster.killAll());
     for (const id of cluster.ids) cluster.start(id, undefined, isDefault ? [] : ['--auto-check=false']);
     await cluster.leader();
