@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
 import { builtRelease, previousRelease as commit } from '../../support/releases.js';
-import { variants } from '../../support/tier.js';
+import { swept, variants } from '../../support/tier.js';
 import { ids, LedgerCluster } from '../support/ledger-cluster.js';
 import type { AppRelease, Id } from '../support/ledger-cluster.js';
 
@@ -20,10 +20,12 @@ function contentsOf(directory: string, ignored?: string): Record<string, string>
 it.for(
   variants([
     { kind: 'state', firstVersion: 0, api: 'joinCluster' },
-    { kind: 'state', firstVersion: 1, api: 'startNode' },
-    { kind: 'objects', firstVersion: 0, api: 'startNode' },
-    { kind: 'objects', firstVersion: 1, api: 'joinCluster' },
-    { kind: 'tables', firstVersion: 1, api: 'joinCluster' },
+    ...swept([
+      { kind: 'state', firstVersion: 1, api: 'startNode' },
+      { kind: 'objects', firstVersion: 0, api: 'startNode' },
+      { kind: 'objects', firstVersion: 1, api: 'joinCluster' },
+      { kind: 'tables', firstVersion: 1, api: 'joinCluster' },
+    ] as const),
   ]),
 )(
   `under load, a cluster of ${commit} upgrades and moves to rows: $kind at version $firstVersion with $api`,
