@@ -1,5 +1,14 @@
 import { createNode, RaftError } from '@raft/core';
-import type { Address, MembershipChange, NodeId, NodeStatus, RaftNode, RaftNodeOptions } from '@raft/core';
+import type {
+  Address,
+  Applied,
+  MembershipChange,
+  Message,
+  NodeId,
+  NodeStatus,
+  RaftNode,
+  RaftNodeOptions,
+} from '@raft/core';
 import type { DiskLosses, Replica } from '../../shared/disk-losses.js';
 import { membersOf } from '../../shared/ledger.js';
 import type { EventQueue } from '../../shared/event-queue.js';
@@ -9,7 +18,6 @@ import { errorsAt, type NodeDisk } from './disk.js';
 import { LostCallError } from './lost-call.js';
 import type { NodeVictim } from '../faults/scene.js';
 import type { Invariants } from '../checks/invariants.js';
-import type { Extension } from '../extension.js';
 import { watchMachine } from './machine.js';
 import type { Machine } from './machine.js';
 import { MachineHangs } from './machine-hangs.js';
@@ -17,7 +25,7 @@ import type { Network } from './network.js';
 import { Process } from '../../shared/process.js';
 import { drawTimeout } from '../../shared/profile.js';
 import type { StartKind } from '../../shared/profile.js';
-import type { Profile } from '../profile.js';
+import type { NodeProfile, Profile } from '../profile.js';
 import { StateDisk } from './state-disk.js';
 import { SimulatedStorage } from './storage.js';
 import type { Trace } from '../../shared/trace.js';
@@ -25,6 +33,24 @@ import { describeBatch } from '../../shared/trace.js';
 import { messageOf, must, Violation } from '../../shared/violation.js';
 
 export type SimulatedNode = RaftNode<Uint8Array, unknown, unknown, unknown>;
+
+/** The events that the members report to an extension. */
+export interface MemberWatcher {
+  /** A new process has created its state machine. */
+  machineCreated(id: NodeId, machine: Machine, process: Process): void;
+  /** It has wrapped the state machine for its node. */
+  machineWrapped(wrapper: Machine): void;
+  /** The process has created its node, which has not started yet. */
+  nodeCreated(id: NodeId, node: SimulatedNode, process: Process, options: NodeProfile): void;
+  applied(member: NodeMember, entries: readonly Applied<Uint8Array>[], results: readonly unknown[]): void;
+  sending(from: NodeId, messages: readonly Message[]): void;
+  /** Called after each step in which the member's process ran, also when its node has stopped. */
+  stepped(member: NodeMember, status: NodeStatus): void;
+  /** A crash or a pause is about to interrupt the member. */
+  interrupting(member: NodeMember): void;
+  finalSnapshotTaken(): void;
+  clockJumped(ms: number): void;
+}
 
 /** A state machine with bytes as commands, and the way to give a node a wrapper of it. */
 export interface Deployed {
@@ -51,7 +77,7 @@ export interface World {
   readonly agenda: EventQueue;
   readonly coverage: Coverage;
   readonly diskLosses: DiskLosses;
-  readonly extension: Extension | undefined;
+  readonly extension: MemberWatcher | undefined;
   readonly invariants: Invariants;
   readonly members: readonly NodeMember[];
   readonly network: Network;
