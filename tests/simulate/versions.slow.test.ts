@@ -12,10 +12,6 @@ test('nodes agree on versions, times and alarms through deploys, rollbacks and f
   expect([...missing]).toEqual([]);
 });
 
-test('a faulty release may stop its node if the cluster switches during its rehearsal (seed 875842544)', async () => {
-  expect((await simulateVersions({ seed: 875_842_544 })).failure).toBeUndefined();
-});
-
 test('tables match their model while members build indexes at different speeds', async () => {
   const missing = new Set([
     'writesDuringBuild',

@@ -37,6 +37,28 @@ it.each<[string, string, string, Record<string, 'running' | 'stopping' | 'crashe
   expect(log.mock.calls).toEqual([[level, event, expect.any(String)]]);
 });
 
+it('the only voter does not report the data as lost if it stops before its learner is promoted', async () => {
+  const { context, configuration, events, time } = fakeContext();
+  Object.assign(configuration, { voters: ['a'], learners: ['b'] });
+  const statuses: MemberStatus[] = [{ id: 'b', role: 'learner', stopping: false, lastContactMs: 0 }];
+  const members = { hasStopped: () => false, addresses: [] };
+  const contacts = { responses: () => new Map(), lacksAutopilot: () => false, send: async () => {} };
+  const seeker = { clusterUuid: 'own', hasLog: true };
+  const handover = new VoteHandover(
+    context,
+    contacts as never,
+    {} as never,
+    members as never,
+    seeker as never,
+    () => statuses,
+  );
+  const done = handover.end({ timeoutMs: 10_000 });
+  time.now = 10_000;
+  handover.step('a:1', time.now, time.now);
+  await done;
+  expect(events).toEqual(['handover_failed']);
+});
+
 interface Roles {
   readonly voters: string[];
   readonly outgoing?: string[];
