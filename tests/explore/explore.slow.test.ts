@@ -31,7 +31,8 @@ const longOnly = new Set([
   'founding-recovered',
   'first-leader-deposed',
 ]);
-const selected = Object.keys(scenarios).filter((name) => isLong || !longOnly.has(name));
+const inGate = Object.keys(scenarios).filter((name) => !longOnly.has(name));
+const selected = isExhaustive ? Object.keys(scenarios) : isLong ? [...longOnly] : inGate;
 
 test('every scenario holds within its bounds, and finds its planted bug', async () => {
   const { code, output } = await explore(isExhaustive ? '--deep' : selected.join(' '));
@@ -48,7 +49,7 @@ if (isLong) {
 }
 
 test('every property is violated by the planted bug of some scenario', () => {
-  const violated = selected.map((name) => bugs[scenarios[name]!.bug].violates);
+  const violated = inGate.map((name) => bugs[scenarios[name]!.bug].violates);
   expect(new Set(violated)).toEqual(new Set(propertyNames));
 });
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { seed as firstSeed } from '../support/seed.js';
-import { isLong } from '../support/tier.js';
 import { simulateCareless } from './careless/node.js';
 import type { Delay, Shape } from './careless/shape.js';
 import { simulateDeployment } from './deployment/simulation.js';
@@ -83,14 +82,7 @@ test('a seed generates the same state machine and the same run', async () => {
   expect(second).toMatchObject({ hash: first.hash, counts: first.counts, failure: undefined });
 });
 
-const levels = {
-  'node-careless': (seed: number) => simulateCareless({ seed }),
-  'membership-careless': (seed: number) => simulateDeployment({ seed }, { app: 'careless' }),
-};
-const runs = (level: keyof typeof levels, count: number) =>
-  Array.from({ length: count }, (_, at) => ({ level, seed: firstSeed + at }));
-
-test.for(isLong ? [...runs('node-careless', 40), ...runs('membership-careless', 4)] : runs('node-careless', 1))(
-  'pnpm simulate --level $level --from $seed --seeds 1',
-  async ({ level, seed }) => expect((await levels[level](seed)).failure).toBeUndefined(),
-);
+test(`a random careless state machine matches its model (seed ${firstSeed})`, async () => {
+  const { failure } = await simulateCareless({ seed: firstSeed });
+  expect(failure, `pnpm simulate --level node-careless --from ${firstSeed} --seeds 1`).toBeUndefined();
+});

@@ -1,9 +1,25 @@
 import { families } from './deployment/draw.js';
 import type { Choices } from './deployment/draw.js';
 import { openings } from './deployment/scenarios/openings.js';
+import { outages } from './deployment/scenarios/outages.js';
 import { simulateDeployment } from './deployment/simulation.js';
 
 export const scenarioNames: string[] = [openings, ...Object.values(families)].flatMap(Object.keys);
+
+/** The scenarios that the merge gate plays, at least one of each family. */
+export const gateScenarios: readonly string[] = [
+  'crashesWhileForming',
+  'separateClusters',
+  'restarts',
+  'rollingDeploys',
+  'partitions',
+  'fullRestarts',
+  'survivorsStop',
+  'leadersKilled',
+  'majoritiesRestart',
+];
+
+const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
 
 /** Plays one named scenario, and resolves with the end of the log if it fails. The seed draws what `fixed` leaves open. */
 export async function failureOf(name: string, seed: number, fixed: Choices = {}): Promise<string | undefined> {
@@ -22,4 +38,10 @@ export async function failureOf(name: string, seed: number, fixed: Choices = {})
     },
   );
   return failure && [log[0], ...log.slice(-40)].join('\n');
+}
+
+/** Plays one named scenario on three voters, with the storage that suits it. */
+export function failureWithThreeVoters(name: string, seed: number): Promise<string | undefined> {
+  const storage = withDirectories.has(name) ? 'directory' : 'memory';
+  return failureOf(name, seed, { instances: 3, voters: 3, ...(name in outages ? { gapMs: 50 } : { storage }) });
 }

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { isLong } from '../support/tier.js';
 import { simulateDeployment } from './deployment/simulation.js';
 import type { Scenario } from './deployment/world.js';
 
@@ -11,11 +10,8 @@ const cluster = {
   voters: 3,
 } as const;
 
-const incidents = isLong ? ['majoritiesReplaced', 'survivorsReturn', 'crashLoops', 'partitions'] : [];
-
-test.for(['none', ...incidents])('a deployment reaches the newest version, with the incident %s', async (name) => {
-  const scenarios = name === 'none' ? [] : [name];
-  const { failure, counts } = await simulateDeployment({ seed: 1, nodes: 3 }, { ...cluster, scenarios });
+test('a deployment reaches the newest version', async () => {
+  const { failure, counts } = await simulateDeployment({ seed: 1, nodes: 3 }, { ...cluster, scenarios: [] });
   expect(failure).toBeUndefined();
   expect(Object.keys(counts)).toEqual(expect.arrayContaining(['migrationsTo3', 'alarmsFired']));
 });

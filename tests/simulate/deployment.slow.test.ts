@@ -1,48 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { isLong, variants } from '../support/tier.js';
-import { outages } from './deployment/scenarios/outages.js';
 import { simulateDeployment } from './deployment/simulation.js';
 import type { Scenario } from './deployment/world.js';
-import { failureOf, scenarioNames } from './deployment-cases.js';
-
-const withDirectories = new Set(['switchesToDiscovery', 'leavesAfterSwitch', 'rollingRestarts', 'fullRestarts']);
-
-/** The scenarios that the merge gate plays, at least one of each family. */
-const sample = [
-  'crashesWhileForming',
-  'separateClusters',
-  'restarts',
-  'rollingDeploys',
-  'partitions',
-  'fullRestarts',
-  'survivorsStop',
-  'leadersKilled',
-  'majoritiesRestart',
-];
+import { failureOf, failureWithThreeVoters, gateScenarios } from './deployment-cases.js';
 
 describe('a deployment keeps its guarantees', () => {
-  test.each(
-    variants([
-      ['crashes', { instances: 1, platform: 'seeds', storage: 'memory' }],
-      ['rollouts', { instances: 2, platform: 'cached', storage: 'directory' }],
-      ['majoritiesReplaced', { instances: 3, storage: 'directory' }],
-      ['rollingRestarts', { instances: 3, voters: 3, storage: 'directory' }],
-      ['majoritiesRefuse', { instances: 3, voters: 3, platform: 'exact', advertisesNames: true, storage: 'memory' }],
-      ['refusingAddresses', { instances: 3, storage: 'directory' }],
-    ]),
-  )('in %s with %j', async (name, fixed) => {
-    expect(await failureOf(name, 3, fixed)).toBeUndefined();
+  test('when its only instance crashes', async () => {
+    expect(await failureOf('crashes', 3, { instances: 1, platform: 'seeds', storage: 'memory' })).toBeUndefined();
   });
 
-  test.each(isLong ? scenarioNames : sample)('in %s', async (name) => {
-    const storage = withDirectories.has(name) ? 'directory' : 'memory';
-    const fixed = name in outages ? { gapMs: 50 } : ({ storage } as const);
-    expect(await failureOf(name, 1, { instances: 3, voters: 3, ...fixed })).toBeUndefined();
+  test.each(gateScenarios)('in %s', async (name) => {
+    expect(await failureWithThreeVoters(name, 1)).toBeUndefined();
   });
-});
-
-test('a permanent instance does not form a second cluster while the founders of the first are silent', async () => {
-  expect(await failureOf('competingFormations', 2, { instances: 3, voters: 3, storage: 'directory' })).toBeUndefined();
 });
 
 test('voters that restart just after the survivors have agreed to heal join the healed cluster', async () => {

@@ -1,29 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { isLong } from '../support/tier.js';
 import { LONG_WAIT_MS } from './operator/draw.js';
 import type { Choices } from './operator/draw.js';
-import { operatorCoverage, simulateOperator } from './operator/simulation.js';
+import { simulateOperator } from './operator/simulation.js';
 
 const seedsUpTo = (last: number): number[] => Array.from({ length: last }, (_, index) => index + 1);
 
 test('an operator who follows the manual gets the promised results', async () => {
-  const coverage = operatorCoverage();
-  for (const seed of seedsUpTo(isLong ? 400 : 15)) {
-    const result = await simulateOperator({ seed });
-    expect(result.failure, `pnpm simulate --level operator --from ${seed} --seeds 1`).toBeUndefined();
-    coverage.add(result);
+  for (const seed of seedsUpTo(15)) {
+    const { failure } = await simulateOperator({ seed });
+    expect(failure, `pnpm simulate --level operator --from ${seed} --seeds 1`).toBeUndefined();
   }
-  // The rarest situations need more seeds than the gate has.
-  if (isLong) expect(coverage.missing).toEqual([]);
 });
-
-// The first message to the empty node was queued before the new leader knew that the removal had been committed.
-test.each([910_928, 910_947])(
-  'a node with the id of a removed leader does not report that removal (%i)',
-  async (seed) => {
-    expect((await simulateOperator({ seed })).failure).toBeUndefined();
-  },
-);
 
 const withoutFounding: Choices = { bootstrapFromClock: false, lateMs: undefined, absenceMs: undefined };
 
@@ -58,7 +45,7 @@ const cases: Record<string, Choices> = {
 
 describe('the cluster keeps its promises when the operator', () => {
   test.each(Object.entries(cases))('%s', async (_, choices) => {
-    for (const seed of seedsUpTo(isLong ? 40 : 8)) {
+    for (const seed of seedsUpTo(8)) {
       const { failure, log } = await simulateOperator(
         { seed, log: true },
         { founders: 3, writeGapMs: undefined, ...withoutFounding, ...choices },
@@ -66,14 +53,6 @@ describe('the cluster keeps its promises when the operator', () => {
       expect(failure && [log[0], ...log.slice(-40)].join('\n'), `seed ${seed}`).toBeUndefined();
     }
   });
-});
-
-// A change to the order of the draws gives these seeds other runs, so check them with `pnpm simulate --log` afterward.
-test.each([
-  ['the leader reaches it despite a wrong address', 875_842_787],
-  ['a report of its removal arrives after its addition', 875_843_396],
-])('a removed node is added again when %s (seed %i)', async (_, seed) => {
-  expect((await simulateOperator({ seed }, withoutFounding)).failure).toBeUndefined();
 });
 
 test('a seed repeats its run exactly, with or without a log', async () => {

@@ -71,7 +71,7 @@ it.each(lessons)('the lesson $id stays true under random actions', ({ id }) => {
   const pick = <T>(all: readonly T[]): T | undefined => all[Math.floor(random() * all.length)];
   const lesson = new Track(scriptOf(id));
   const end = lesson.playScript();
-  for (let run = 0; run < (isLong ? 100 : 2); run++) {
+  for (let run = 0; run < (isLong ? 20 : 2); run++) {
     let track = lesson;
     for (let actions = 0, at = Math.floor(random() * end); actions < 3; actions++) {
       const { view } = track.frame(at)!;

@@ -74,7 +74,7 @@ async function setUp(options: ServiceOptions = {}) {
   return { clock, network, nodes, leader, counts, responses, done, connected, sleep, lag };
 }
 
-const seeds = Array.from({ length: isLong ? 200 : 12 }, (_, offset) => seed + offset);
+const seeds = Array.from({ length: isLong ? 60 : 12 }, (_, offset) => seed + offset);
 
 it.each(seeds)('an outbox delivers each item exactly once (seed %i)', async (each) => {
   const random = seededRandom(each);

@@ -5,7 +5,7 @@ import { RaftError, seededRandom } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { seed as firstSeed } from '../../../tests/support/seed.js';
-import { isLong, sweepOffset, sweepStep } from '../../../tests/support/tier.js';
+import { isExhaustive, isLong, sweepOffset } from '../../../tests/support/tier.js';
 import { after, contentOf, doStep, empty, entry, identity, snapshotOf } from './support/model.js';
 import type { Content, Step } from './support/model.js';
 import { faults, SimulatedDisk } from './support/simulated-disk.js';
@@ -206,7 +206,7 @@ describe('storage-file: fault injection at every I/O operation', () => {
   test('entries restored by a recovery survive a power failure right after it', async () => {
     let first = 1;
     for (let reached = true; reached; first++) {
-      for (let seed = firstSeed; seed < firstSeed + 3 && reached; seed++) {
+      for (let seed = firstSeed; seed < firstSeed + (isExhaustive ? 3 : 1) && reached; seed++) {
         const disk = new SimulatedDisk(seededRandom(first * 1000 + seed));
         disk.failAt(first, 'kill');
         const outcome = await run(disk, steps);
@@ -222,7 +222,7 @@ describe('storage-file: fault injection at every I/O operation', () => {
   });
 
   test('a recovery that fails while truncating the log can be retried', async () => {
-    for (let seed = firstSeed; seed < firstSeed + 100; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + (isExhaustive ? 100 : 30); seed++) {
       for (let change = 0; change < 3; change++) {
         const disk = new SimulatedDisk(seededRandom(seed));
         disk.failAt(anAppend, 'kill');
@@ -240,7 +240,9 @@ describe('storage-file: fault injection at every I/O operation', () => {
 
   test('loses no acknowledged write when a second fault occurs during recovery', async () => {
     let cases = 0;
-    for (let first = isLong ? 5 + sweepOffset : 5; ; first += isLong ? sweepStep : 35) {
+    // The step is odd, so that the first fault alternates between its two kinds.
+    const step = isExhaustive ? 1 : isLong ? 19 : 35;
+    for (let first = isLong ? 5 + sweepOffset : 5; ; first += step) {
       const fault = first % 2 === 0 ? 'kill' : 'torn write';
       let reached = true;
       const kinds = new Set(isLong ? faults : faults.filter((each) => !each.endsWith('for ever')));

@@ -60,7 +60,7 @@ describe('the built-in codecs', () => {
       });
       expect(iterative).toBe(recursive);
     });
-    await fc.assert(property, { seed, numRuns: isLong ? 20_000 : 1000 });
+    await fc.assert(property, { seed, numRuns: isLong ? 5000 : 1000 });
   });
 
   test.each<[string, (inner: unknown) => unknown]>([

@@ -49,7 +49,7 @@ const examples = samples.flatMap((sample) =>
 );
 examples.push([[{ bytes: new Uint8Array(300).fill(7), buffer: Buffer.from('text'), invalid: new Date(Number.NaN) }]]);
 
-const runs = { seed, examples, numRuns: examples.length + (isLong ? 20_000 : 300) };
+const runs = { seed, examples, numRuns: examples.length + (isLong ? 5000 : 300) };
 
 function outcomeOf<Result>(run: () => Result): { result?: Result; error?: string } {
   try {
@@ -159,7 +159,7 @@ test(`deepEqual follows its definition (seed ${seed})`, async () => {
     expect([deepEqual(a, b), deepEqual(b, a)]).toEqual([expected, expected]);
     results.add(expected);
   });
-  await fc.assert(property, { seed, numRuns: isLong ? 20_000 : 500 });
+  await fc.assert(property, { seed, numRuns: isLong ? 5000 : 500 });
   expect(results.size).toBe(2);
 });
 

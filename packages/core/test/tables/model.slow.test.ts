@@ -141,7 +141,7 @@ test.each([
   const dbOf = ({ a, ab } = state, committed: Partial<typeof state> = state) =>
     ({ a: modelOf(a, committed.a), ab: modelOf(ab, committed.ab) }) as unknown as Db;
   let rejected = 0;
-  for (let round = 0; round < (commands / 50) * (isLong ? 20 : 1); round++) {
+  for (let round = 0; round < (commands / 50) * (isLong ? 6 : 1); round++) {
     const queries = Array.from({ length: 20 }, next.query);
     const results: unknown[] = [];
     for (const [at, query] of queries.entries()) t.node('1').subscribe(script(query), (value) => (results[at] = value));

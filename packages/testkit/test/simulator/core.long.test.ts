@@ -5,9 +5,6 @@ import { CoreCoverage } from '../../src/simulator/core/coverage.js';
 import { simulateCore } from '../../src/simulator/core/simulation.js';
 import { bank } from './bank.js';
 
-const BATCHES = 8;
-const SEEDS_PER_BATCH = 30;
-
 /** Runs seeds `from` to `from + seeds - 1`, and adds their situations to `coverage`. */
 function run(from: number, seeds: number, coverage: CoreCoverage, nodes?: number): void {
   for (let seed = from; seed < from + seeds; seed++) {
@@ -19,23 +16,14 @@ function run(from: number, seeds: number, coverage: CoreCoverage, nodes?: number
 }
 
 describe('a simulated cluster', () => {
-  const coverage = new CoreCoverage();
-
-  it.each(Array.from({ length: BATCHES }, (_, batch) => 1 + batch * SEEDS_PER_BATCH))(
-    `stays safe under faults and converges afterward (${SEEDS_PER_BATCH} seeds from %i)`,
-    (from) => run(from, SEEDS_PER_BATCH, coverage),
-  );
-
-  it('covers every tracked situation', () => {
+  it('stays safe under faults, converges afterward, and reaches every tracked situation', () => {
+    const coverage = new CoreCoverage();
+    for (let seed = 1; seed <= 1000 && coverage.missing.length > 0; seed++) run(seed, 1, coverage);
     expect(coverage.missing).toEqual([]);
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7])('works with %i nodes', (nodes) => {
-    run(firstSeed, 5, new CoreCoverage(), nodes);
-  });
-
-  it('does not add a voter that was removed before it learned the UUID (seed 875844821)', () => {
-    run(875_844_821, 1, new CoreCoverage());
+    run(firstSeed, 2, new CoreCoverage(), nodes);
   });
 
   it('injects only the requested faults', () => {

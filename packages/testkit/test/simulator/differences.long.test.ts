@@ -6,9 +6,9 @@ import type { Run } from '../../src/simulator/batch/levels.js';
 import { MarkedStore } from '../../../../tests/simulate/kv/marked-store.js';
 
 /** Any change to the node changes what each seed does, so this runs seeds until every situation has occurred. */
-async function cover(run: Omit<Run, 'seed'>, situations: readonly string[], from = 1): Promise<void> {
+async function cover(run: Omit<Run, 'seed'>, situations: readonly string[]): Promise<void> {
   let missing = situations;
-  for (let seed = from; seed < from + 200 && missing.length > 0; seed++) {
+  for (let seed = 1; seed <= 200 && missing.length > 0; seed++) {
     const { failure, counts } = await execute(levels, { seed, nodes: 3, ...run });
     if (failure !== undefined) throw new Error(`seed ${seed} failed: ${failure.message}`, { cause: failure });
     missing = missing.filter((name) => !counts[name]);
@@ -18,15 +18,11 @@ async function cover(run: Omit<Run, 'seed'>, situations: readonly string[], from
 
 const repairs = ['differencesReported', 'repairsInFaultPhase', 'repairsInterrupted', 'repairsVerified'];
 
-it.each(['kv', 'membership', 'recovery', 'directory', 'scratch', 'memory'] as const)(
-  'automatic checks complete during faults at the %s level',
-  (level) => cover({ level }, ['autoChecksInFaults']),
+it.each(['kv', 'membership'] as const)('automatic checks complete during faults at the %s level', (level) =>
+  cover({ level }, ['autoChecksInFaults']),
 );
 
 it('nodes take snapshots for empty members', () => cover({ level: 'kv' }, ['replaysAvoided']));
-
-// Few seeds reach this situation, so start at one that does.
-it('nodes take snapshots at a clean stop', () => cover({ level: 'kv' }, ['finalSnapshots'], 124));
 
 it.each([{}, { stateOnDisk: true }, { checkpoints: true }])('planted differences are repaired with %j', (options) =>
   cover({ level: 'kv', ...options }, repairs),

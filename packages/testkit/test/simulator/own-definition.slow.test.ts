@@ -1,6 +1,5 @@
 import { defineObjects, defineStateMachine, defineTables, InvalidArgumentError, table } from '@raft/core';
 import { describe, expect, test } from 'vitest';
-import { isLong } from '../../../../tests/support/tier.js';
 import { simulate, stateMachineSuite, testStateMachine } from '../../src/index.js';
 import { testSuite } from '../../src/vitest.js';
 
@@ -86,8 +85,8 @@ test.for(Object.entries({ state, objects, tables }))(
   'simulates versioned %s with times and alarms',
   async ([, create]) => {
     fees = 0;
-    for (let seed = 23; seed < 33 && (isLong || fees === 0); seed++) {
-      const { failure } = await simulate({ seed, nodes: isLong ? undefined : 3, stateMachine: { ...calls, create } });
+    for (let seed = 23; seed < 33 && fees === 0; seed++) {
+      const { failure } = await simulate({ seed, nodes: 3, stateMachine: { ...calls, create } });
       expect(failure, `seed ${seed}`).toBeUndefined();
     }
     expect(fees).toBeGreaterThan(0);

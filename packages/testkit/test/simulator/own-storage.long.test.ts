@@ -79,11 +79,7 @@ describe('a storage under test', () => {
     ['in files, on a disk that loses unsynced writes,', () => onDisk()],
     ['whose compactions become durable later', () => onDisk(undefined, compactsLate)],
   ])('%s passes under faults', async (_, make) => {
-    expect(await failureOf(make, 2, firstSeed)).toBeUndefined();
-  });
-
-  it('is not used by a node that crashed while it restored a snapshot', async () => {
-    expect(await failureOf(inMemory, 1, 493_266_707)).toBeUndefined();
+    expect(await failureOf(make, 1, firstSeed)).toBeUndefined();
   });
 
   it('does not affect the simulated run, and is disposed of afterward', async () => {

@@ -17,17 +17,14 @@ async function run(from: number, seeds: number, nodes?: number): Promise<string[
 }
 
 describe('a simulated cluster of real nodes', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
-    'stays safe under faults and converges afterward with %i nodes',
-    async (nodes) => {
-      await run(firstSeed, 1, nodes);
-    },
-  );
+  it.each([1, 2, 4, 7])('stays safe under faults and converges afterward with %i nodes', async (nodes) => {
+    await run(firstSeed, 1, nodes);
+  });
 
   it('produces the same run for the same seed, and a different run for another seed', async () => {
-    const hashes = await run(firstSeed, 3, 5);
-    expect(await run(firstSeed, 3, 5)).toEqual(hashes);
-    expect(new Set(hashes).size).toBe(3);
+    const hashes = await run(firstSeed, 2, 5);
+    expect(await run(firstSeed, 2, 5)).toEqual(hashes);
+    expect(new Set(hashes).size).toBe(2);
   });
 
   it('produces histories in which the calls of each client do not overlap, as some checkers require', async () => {

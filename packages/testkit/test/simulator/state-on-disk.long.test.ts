@@ -9,7 +9,7 @@ it.each([
   const counts = { snapshotsInstalled: 0, startsFromSnapshot: 0, commandsRepeated: 0 };
   // Any change to the node code changes what each seed does, so keep going until every situation has occurred. Every
   // run must pass.
-  for (let seed = 1; seed <= 4 || (seed <= 40 && Object.values(counts).includes(0)); seed++) {
+  for (let seed = 1; seed <= 40 && Object.values(counts).includes(0); seed++) {
     const result = await simulate({ seed, stateMachine, stateOnDisk: true });
     if (result.failure !== undefined) throw new Error(`seed ${seed} failed`, { cause: result.failure });
     for (const name of Object.keys(counts) as (keyof typeof counts)[]) counts[name] += result.counts[name];
@@ -20,10 +20,9 @@ it.each([
 it('checkpoints survive power cuts and lost databases', async () => {
   let losses = 0;
   const log = (line: string): void => void (losses += Number(line.includes('its data was lost')));
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = 1; seed <= 40 && losses === 0; seed++) {
     const result = await simulate({ seed, checkpoints: true, log });
     if (result.failure !== undefined) throw new Error(`seed ${seed} failed`, { cause: result.failure });
-    if (seed >= 10 && losses > 0) break;
   }
   expect(losses).toBeGreaterThan(0);
 });
