@@ -276,15 +276,16 @@ describe('a node that is added again', () => {
   test('is not told of its old removal by a message from before the leader knew that it was committed', async () => {
     await start();
     await cluster.member('3').node.stop();
-    const held: Message[] = [];
-    const stopHolding = cluster.network.block((message) => message.to === '3' && held.push(message) > 0);
     await change({ remove: ['3'] });
     const { index } = membership();
-    // The successor of a leader that has removed itself starts with such a probe.
-    const heartbeat = held.findLast((message) => message.type === 'appendEntries')!;
-    const probe = { ...heartbeat, prevLogIndex: index, entries: [], leaderCommit: index - 1 };
     const empty = await restartEmpty('3');
+    const held: Message[] = [];
+    const stopHolding = cluster.network.block((message) => message.to === '3' && held.push(message) > 0);
+    const heartbeat = () => held.find((message) => message.type === 'appendEntries');
+    await cluster.clock.until(() => heartbeat() !== undefined, 'the leader notifies the removed node');
     stopHolding();
+    // The successor of a leader that has removed itself starts with such a probe.
+    const probe = { ...heartbeat()!, prevLogIndex: index, entries: [], leaderCommit: index - 1 };
     cluster.transport('1').send(leader().status().groupId, [probe]);
     await cluster.clock.advance(1000);
     expect([empty.node.status().membership, removals(empty)]).toEqual([membership(), 0]);
