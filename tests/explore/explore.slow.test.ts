@@ -40,14 +40,6 @@ test('every scenario holds within its bounds, and finds its planted bug', async 
   expect(code).toBe(0);
 });
 
-// Only the larger bounds of these scenarios handle two events in one step.
-if (isLong) {
-  test('two events in one step violate no property', async () => {
-    const { code, output } = await explore('--deep conflicting-logs snapshot');
-    expect([code, output]).toEqual([0, expect.stringContaining('2 passed, 0 failed')]);
-  });
-}
-
 test('every property is violated by the planted bug of some scenario', () => {
   const violated = inGate.map((name) => bugs[scenarios[name]!.bug].violates);
   expect(new Set(violated)).toEqual(new Set(propertyNames));

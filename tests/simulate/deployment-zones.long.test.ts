@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { seed } from '../support/seed.js';
+import { isExhaustive } from '../support/tier.js';
 import type { Rng } from '../../packages/testkit/src/simulator/shared/rng.js';
 import { must } from '../../packages/testkit/src/simulator/shared/violation.js';
 import type { Instance } from './deployment/instance.js';
@@ -70,12 +71,14 @@ const zoneLosses: Scenario = async (world, rng) => {
 
 const defaults = { removeAfterMs: 60_000, timing: { electionTimeoutMs: { min: 500, max: 1000 } } };
 
-test.each([
+const cases = [
   ['directory', 3],
   ['memory', 3],
   ['scratch', 3],
   ['directory', 5],
-] as const)(
+] as const;
+
+test.each(cases.filter((_, at) => isExhaustive || at % 2 === seed % 2))(
   'writes continue when each zone is lost, before and after a rolling deploy (%s, %i voters)',
   async (storage, voters) => {
     const choices = { ...defaults, family: 'scripts', app: 'none', storage, voters } as const;

@@ -6,7 +6,7 @@ import { beforeEach, describe, test, vi } from 'vitest';
 import { RaftError } from '@raft/core';
 import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { memoryDirectory } from '../../../tests/support/memory-directory.js';
-import { isLong, sweepOffset, sweepStep } from '../../../tests/support/tier.js';
+import { isLong, shareOf, sweepOffset, sweepStep } from '../../../tests/support/tier.js';
 import { written } from './support/corruption.js';
 import { contentOf, identity } from './support/model.js';
 import { filesOf, skipReason, strace, tracer } from './support/strace.js';
@@ -163,14 +163,15 @@ describe('storage-level: repair and recovery are atomic', () => {
       );
       if (!isReached()) break;
     }
+    const failing = shareOf(name, Object.keys(cases), ['statx', 'unlink']);
     // A file must not be treated as missing when stat fails with an I/O error.
-    for (let at = 1 + offset; ; at += Math.min(stride, 23)) {
+    for (let at = 1 + offset; failing.includes('statx'); at += Math.min(stride, 23)) {
       const fault = `statx:error=EIO:when=${at}`;
       await tryWith((directory) => strace(report, filesOf(directory), fault), fault);
       if (!readFileSync(report, 'latin1').includes('(INJECTED)')) break;
     }
     // LevelDB silently continues when it cannot remove a WAL.
-    for (let at = 1; at <= 6; at += isLong ? 1 : 4) {
+    for (let at = 1; failing.includes('unlink') && at <= 6; at += isLong ? 1 : 4) {
       const inject = `inject=unlink:error=EIO:when=${at}`;
       await tryWith(() => [...tracer(report), '-e', 'trace=unlink', '-e', inject], inject);
     }
