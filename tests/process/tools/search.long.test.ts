@@ -45,7 +45,7 @@ test('continues after violations and crashed threads, and leaves a level after t
     'core: seed 7 failed: two leaders\nto repeat: pnpm simulate --level core --from 7 --seeds 1',
   );
   expect(output).toContain('core: seed 9 failed: the worker thread crashed: no memory');
-  expect(output).toContain('\n  pnpm simulate --from 16 --seeds 1 --checkpoints\n');
+  expect(output).toContain('\n  pnpm simulate --level kv --from 16 --seeds 1 --checkpoints\n');
   expect(output).toMatch(/^core +11 +10 .*\ncheckpoints +10 +10 /m);
 });
 
