@@ -25,7 +25,7 @@ test.for([
 ])(
   'the example works with NestJS $version as $type',
   { timeout: 600_000 },
-  async ({ version, type, typescript }, context) => {
+  async ({ version, type, typescript }) => {
     const cwd = temporaryDirectory();
     const shell = async (command: string): Promise<void> => {
       const { code, stdout, stderr } = await launch('/bin/sh', ['-c', command], { cwd }).ended;
