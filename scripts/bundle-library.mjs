@@ -27,9 +27,9 @@ export async function bundleLibrary(folder, manifest) {
     cwd: folder,
     input: { ...Object.fromEntries(entryPoints(manifest.exports ?? {})), ...programs[manifest.name] },
     platform: 'neutral',
-    // Other packages stay separate, so that an application has one copy of the core. The exceptions are sorted-btree
-    // and croner, whose objects never leave the package that uses them. Importing them separately slows down startup.
-    external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'sorted-btree' && id !== 'croner',
+    // Other packages stay separate, so that an application has one copy of the core. The exception is croner,
+    // whose objects never leave the package that uses it. Importing it separately slows down startup.
+    external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'croner',
     resolve: { mainFields: ['main'], extensionAlias: { '.js': ['.ts', '.js'] } },
     transform: { target: 'es2026', define: { RAFT_PACKAGE_VERSION: JSON.stringify(manifest.version) } },
     plugins: [
@@ -47,7 +47,6 @@ export async function bundleLibrary(folder, manifest) {
         { name: 'generated', test: /generated[\\/]protos\.js$/ },
         // Code that needs only these helpers must not pull in protobufjs.
         { name: 'wire', test: /proto[\\/]src[\\/]wire\.ts$/ },
-        { name: 'btree', test: /sorted-btree|[\\/]btree\.ts$/ },
       ],
     },
     banner: ({ isEntry }) => (isEntry && manifest.name !== '@raft/core' ? versionCheck(manifest) : ''),
@@ -118,7 +117,7 @@ function minifyGenerated(source, { name, fileName }) {
  * @param {import('rolldown').RenderedChunk} chunk
  */
 function markPure(source, { name, fileName }) {
-  if (name === 'generated' || name === 'btree') return null;
+  if (name === 'generated') return null;
   const initializers = parseSync(fileName, source)
     .program.body.flatMap((node) => (node.type === 'VariableDeclaration' ? node.declarations : []))
     .flatMap(({ id, init }) => (id.type === 'Identifier' && init !== null ? init : []))

@@ -47,7 +47,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
           test: matches(/\/proto\/src\/(generated\/protos\.js|token\.ts|decode-message\.ts)$|\/node_modules\/yargs\//),
           priority: 1,
         },
-        { name: 'libraries', test: matches(/\/node_modules\/(pino|sorted-btree)\//) },
+        { name: 'libraries', test: matches(/\/node_modules\/pino\//) },
         {
           name: 'program',
           test: matches(
@@ -85,7 +85,7 @@ export async function bundleCommands(folder, { bin = {}, dependencies = {} }) {
   const files = new Map(
     output.map((file) => [file.fileName, file.type === 'chunk' ? escapeNonAscii(file.code) : String(file.source)]),
   );
-  // The generated message codecs, yargs, pino and sorted-btree are much of what the binaries load at startup, so minify them. Our own
+  // The generated message codecs, yargs and pino are much of what the binaries load at startup, so minify them. Our own
   // code stays readable in stack traces.
   for (const file of output) {
     if (file.type !== 'chunk' || !['generated', 'libraries'].includes(file.name)) continue;

@@ -87,7 +87,7 @@ it.each([
   expect(output[0].code.length).toBeLessThan(10_000);
 });
 
-it('@raft/kv carries the license of the sorted-btree code that it includes', () => {
-  const code = loadedAtStartup('packages/kv/dist/index.js').map((file) => readFileSync(file, 'utf8'));
-  expect(code.join('')).toMatch(/\/\*! sorted-btree .*Permission is hereby granted/s);
+it('@raft/embedded carries the license of the croner code that it includes', () => {
+  const code = globSync(join(root, 'packages/embedded/dist/*.js')).map((file) => readFileSync(file, 'utf8'));
+  expect(code.join('')).toMatch(/\/\*! croner .*Permission is hereby granted/s);
 });

@@ -98,7 +98,7 @@ function lockRows(store: KvStore): LockRow[] {
   const rows = new Map<string, LockRow>();
   let scanned = 0;
   for (const onlyContended of [true, false]) {
-    for (const [lock, length] of store.leases.locksFrom('', onlyContended)) {
+    for (const { key: lock, length } of store.leases.locksFrom('', onlyContended)) {
       if (++scanned > maxScanned || (!onlyContended && rows.size >= maxRows)) break;
       if (lock.startsWith(cronPrefix)) continue;
       const { holders: all, firstWaiter } = store.leases.queueOf(lock);
@@ -121,7 +121,7 @@ function lockRows(store: KvStore): LockRow[] {
 
 function countCronLocks({ leases }: KvStore): number {
   let count = 0;
-  for (const [lock] of leases.locksFrom(cronPrefix, false)) {
+  for (const { key: lock } of leases.locksFrom(cronPrefix, false)) {
     if (!lock.startsWith(cronPrefix) || count >= maxScanned) break;
     count++;
   }

@@ -1,5 +1,6 @@
 import type { LogIndex } from '@raft/core';
-import { BTree } from './btree.js';
+import { SortedPages } from '@raft/core/internal';
+import { idKey } from './id-key.js';
 
 /** What a grant or renewal says about a lease. The times are as of that command, on the client's monotonic clock. */
 export interface Label {
@@ -10,6 +11,8 @@ export interface Label {
 }
 
 interface LabelRecord {
+  /** The {@link idKey} of the lease. */
+  readonly key: string;
   /** The latest label. It is replaced with the record, because snapshots share both. */
   readonly label: Label;
   /** Whether every replica has the same label. Only then may a snapshot store it, because checks hash snapshots. */
@@ -23,12 +26,10 @@ interface LabelRecord {
   readonly isStandby?: boolean | undefined;
 }
 
-export type LabelRecords = BTree<LogIndex, LabelRecord>;
-
-export const newLabelRecords = (): LabelRecords => new BTree(undefined, (a, b) => a - b);
+export type LabelRecords = SortedPages<LabelRecord>;
 
 export const unlabeled: Label = { owner: '', ageMs: 0, heldMs: undefined };
-const unknown: LabelRecord = { label: unlabeled, isReplicated: false, owner: '' };
+const unknown = { label: unlabeled, isReplicated: false, owner: '' };
 
 /**
  * The owner and age of each lease, for operators. No result of a command depends on them.
@@ -39,7 +40,7 @@ const unknown: LabelRecord = { label: unlabeled, isReplicated: false, owner: '' 
  * the grant, which is too low after a replay; the age that the client reported in a renewal; and the ticks since then.
  */
 export class LeaseLabels {
-  #records: LabelRecords = newLabelRecords();
+  #records: LabelRecords = new SortedPages();
   #now: () => number = () => 0;
   #restoredAt = 0;
   #tickedAt = 0;
@@ -54,8 +55,9 @@ export class LeaseLabels {
   /** Records the label of a grant, or of a renewal. */
   set(id: LogIndex, label: Label, isReplicated: boolean, isGrant: boolean): void {
     const now = this.#now();
-    const before = isGrant ? { ...unknown, grantedAt: now, heldAt: now } : this.#get(id);
-    this.#records.set(id, {
+    const before: LabelRecord = isGrant ? { ...unknown, key: idKey(id), grantedAt: now, heldAt: now } : this.#get(id);
+    this.#records.add({
+      key: before.key,
       label,
       isReplicated,
       isStandby: before.isStandby,
@@ -66,7 +68,7 @@ export class LeaseLabels {
   }
 
   markStandby(id: LogIndex): void {
-    if (!this.isStandby(id)) this.#records.set(id, { ...this.#get(id), isStandby: true });
+    if (!this.isStandby(id)) this.#records.add({ ...this.#get(id), isStandby: true });
   }
 
   isStandby(id: LogIndex): boolean {
@@ -75,7 +77,7 @@ export class LeaseLabels {
 
   /** Records that a waiter got its lock. */
   acquired(id: LogIndex): void {
-    this.#records.set(id, { ...this.#get(id), heldAt: this.#now() });
+    this.#records.add({ ...this.#get(id), heldAt: this.#now() });
   }
 
   /** Records that locks are granted again after a recovery. */
@@ -88,7 +90,7 @@ export class LeaseLabels {
   }
 
   delete(id: LogIndex): void {
-    this.#records.delete(id);
+    this.#records.delete(idKey(id));
   }
 
   /**
@@ -109,7 +111,7 @@ export class LeaseLabels {
 
   /** Returns a copy-on-write view. */
   view(): LabelRecords {
-    return this.#records.clone();
+    return new SortedPages(this.#records);
   }
 
   replaceWith(records: LabelRecords): void {
@@ -119,7 +121,8 @@ export class LeaseLabels {
   }
 
   #get(id: LogIndex): LabelRecord {
-    return this.#records.get(id) ?? unknown;
+    const key = idKey(id);
+    return this.#records.get(key) ?? { ...unknown, key };
   }
 
   #grantedAt({ grantedAt, label }: LabelRecord): number {

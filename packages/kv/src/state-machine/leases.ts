@@ -1,10 +1,13 @@
 import type { LogIndex } from '@raft/core';
+import { SortedPages } from '@raft/core/internal';
 import type { Handle } from './arena/record.js';
-import { BTree, copyValues } from './btree.js';
+import { idKey } from './id-key.js';
 
 export interface Lease {
   /** The log index of the grant. */
   readonly id: LogIndex;
+  /** The {@link idKey} of `id`. */
+  readonly key: string;
   /** The name of the lock that the lease holds or waits for, as a binary string; empty if there is none. */
   readonly lock: string;
   /** The most leases that may hold the lock while this one does. */
@@ -18,9 +21,12 @@ export interface Lease {
   keys: number;
 }
 
-interface Attachment {
-  readonly lease: LogIndex;
+interface LockQueue {
+  /** The name of the lock. */
   readonly key: string;
+  /** The key of the lease that started the queue. It stands for the name in `#queues`, because a name can be long. */
+  readonly prefix: string;
+  length: number;
 }
 
 /** What the table needs after a restore from backup (see `KvStore.recovered`). */
@@ -32,88 +38,85 @@ export interface RecoveryState {
 }
 
 export interface LeasesView extends Readonly<RecoveryState> {
-  readonly byId: BTree<LogIndex, Lease>;
+  readonly byId: SortedPages<Lease>;
 }
 
-/** Heap bytes of each object and its tree slots. A lease includes its record in `LeaseLabels`, with a typical owner. */
+/** Heap bytes of each object and its page slots. A lease includes its record in `LeaseLabels`, with a typical owner. */
 const leaseBytes = 320;
 const lockBytes = 32;
 const queuedBytes = 48;
 const attachmentBytes = 96;
 
-const compareNames = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
 /**
- * The leases, their keys and the lock queues. Their lifetimes are in `Expirations`. Everything is stored in B-trees,
- * which iterate in the same order on every replica and never block the event loop to resize.
+ * The leases, their keys and the lock queues. Their lifetimes are in `Expirations`. Everything is stored in sorted
+ * pages, which iterate in the same order on every replica and never block the event loop to resize.
  */
 export class LeaseTable implements RecoveryState {
   recoveredIndex: LogIndex = 0;
   longestLockTtlMs = 0;
-  readonly #byId = new BTree<LogIndex, Lease>(undefined, (a, b) => a - b);
-  /** All lock queues in one tree. Ids are log indexes, so each lock's leases are sorted in the order of arrival. */
-  readonly #queues = new BTree<Lease, undefined>(undefined, (a, b) => compareNames(a.lock, b.lock) || a.id - b.id);
-  readonly #attachments = new BTree<Attachment, Handle>(
-    undefined,
-    (a, b) => a.lease - b.lease || compareNames(a.key, b.key),
-    // Large nodes, because the time to list a lease's keys is mostly spent moving from one leaf to the next.
-    256,
-  );
+  readonly #byId = new SortedPages<Lease>();
+  /** All lock queues, by a queue's prefix and a lease's key. Ids are log indexes, so each queue is in the order of arrival. */
+  readonly #queues = new SortedPages<{ readonly key: string; readonly lease: Lease }>();
+  /** Sorted by the lease's key, followed by the attached key. */
+  readonly #attachments = new SortedPages<{ readonly key: string; readonly handle: Handle }>();
+  readonly #counts = { leases: 0, locks: 0, queued: 0, attachments: 0 };
   /** The total length of lock names and attached keys. */
   #nameBytes = 0;
-  /** The length of each lock's queue. */
-  readonly #locks = new BTree<string, number>(undefined, compareNames);
+  readonly #locks = new SortedPages<LockQueue>();
   /** The part of `#locks` that has waiters. */
-  readonly #contended = new BTree<string, number>(undefined, compareNames);
+  readonly #contended = new SortedPages<LockQueue>();
   #admitted = 0;
 
   get size(): number {
-    return this.#byId.size;
+    return this.#counts.leases;
   }
 
   /** The number of locks with at least one lease in their queue. */
   get locks(): number {
-    return this.#locks.size;
+    return this.#counts.locks;
   }
 
   /** The number of leases that are queued behind a lock's holders. */
   get waiters(): number {
-    return this.#queues.size - this.#admitted;
+    return this.#counts.queued - this.#admitted;
   }
 
   /** Approximate memory use in bytes. */
   get bytes(): number {
-    const indexBytes = this.#queues.size * queuedBytes + this.#attachments.size * attachmentBytes;
-    return this.#byId.size * leaseBytes + this.#locks.size * lockBytes + indexBytes + this.#nameBytes;
+    const { leases, locks, queued, attachments } = this.#counts;
+    const indexBytes = queued * queuedBytes + attachments * attachmentBytes;
+    return leases * leaseBytes + locks * lockBytes + indexBytes + this.#nameBytes;
   }
 
   get(id: LogIndex): Lease | undefined {
-    return this.#byId.get(id);
+    return this.#byId.get(idKey(id));
   }
 
   /** Returns the lease if a client can still use it. A lease from before a recovery can only expire or be revoked. */
   usable(id: LogIndex): Lease | undefined {
-    return id > this.recoveredIndex ? this.#byId.get(id) : undefined;
+    return id > this.recoveredIndex ? this.get(id) : undefined;
   }
 
   /** Iterates in order of id, starting at `lowestId`. */
-  *from(lowestId: LogIndex): Generator<Lease, void, void> {
-    for (const [, lease] of this.#byId.entries(lowestId, [])) yield lease;
+  from(lowestId: LogIndex): Iterable<Lease> {
+    return this.#byId.range(idKey(lowestId), undefined);
   }
 
   /** Iterates over the locks and the lengths of their queues in order of name, starting at `lowestName`. */
-  locksFrom(lowestName: string, onlyContended: boolean): Iterable<[string, number]> {
-    return (onlyContended ? this.#contended : this.#locks).entries(lowestName);
+  locksFrom(lowestName: string, onlyContended: boolean): Iterable<Readonly<LockQueue>> {
+    return (onlyContended ? this.#contended : this.#locks).range(lowestName, undefined);
   }
 
   /** Adds a lease. Unless `lock` is empty, the lease joins the end of that lock's queue. */
   add(id: LogIndex, lock: string, permits: number): Lease {
-    const lease = { id, lock, permits, isAdmitted: false, keys: 0 };
-    this.#byId.set(id, lease);
+    const lease = { id, key: idKey(id), lock, permits, isAdmitted: false, keys: 0 };
+    if (this.#byId.add(lease)) this.#counts.leases++;
     this.#nameBytes += lock.length;
     if (lock === '') return lease;
-    this.#queues.set(lease, undefined);
-    this.#queueChanged(lock, 1);
+    const queue = this.#locks.get(lock) ?? { key: lock, prefix: lease.key, length: 0 };
+    if (queue.length === 0 && this.#locks.add(queue)) this.#counts.locks++;
+    this.#queues.add({ key: queue.prefix + lease.key, lease });
+    this.#queueChanged(queue, 1);
     return lease;
   }
 
@@ -122,13 +125,14 @@ export class LeaseTable implements RecoveryState {
    * its lock as a result.
    */
   delete(lease: Lease): Lease[] {
-    const { id, lock } = lease;
-    this.#byId.delete(id);
+    const { key, lock } = lease;
+    if (this.#byId.delete(key)) this.#counts.leases--;
     this.#nameBytes -= lock.length;
     if (lock === '') return [];
-    this.#queues.delete(lease);
+    const queue = this.#locks.get(lock)!;
+    this.#queues.delete(queue.prefix + key);
     if (lease.isAdmitted) this.#admitted--;
-    return this.#queueChanged(lock, -1).filter((next) => this.holds(next));
+    return this.#queueChanged(queue, -1).filter((next) => this.holds(next));
   }
 
   /** Whether the lease holds its lock. Its id is then a valid fencing token. */
@@ -137,14 +141,14 @@ export class LeaseTable implements RecoveryState {
   }
 
   queueOf(lock: string): { holders: Lease[]; firstWaiter: Lease | undefined } {
-    const { front, next } = this.#frontOf(lock);
+    const { front, next } = this.#frontOf(this.#locks.get(lock));
     return this.#isBlocked ? { holders: [], firstWaiter: front[0] } : { holders: front, firstWaiter: next };
   }
 
   /** Iterates over the leases from before a recovery that held the lock or waited for it. */
   *restoredFor(lock: string): Generator<Lease, void, void> {
-    for (const [lease] of this.#queues.entries({ id: 0, lock, permits: 0, isAdmitted: false, keys: 0 }, [])) {
-      if (lease.lock !== lock || lease.id > this.recoveredIndex) return;
+    for (const { lease } of this.#queued(this.#locks.get(lock), 0)) {
+      if (lease.id > this.recoveredIndex) return;
       yield lease;
     }
   }
@@ -152,47 +156,52 @@ export class LeaseTable implements RecoveryState {
   /** Whether a new lease would get the lock immediately. */
   isFree(lock: string, permits: number): boolean {
     if (this.#isBlocked) return false;
-    const { front, next, limit } = this.#frontOf(lock);
+    const { front, next, limit } = this.#frontOf(this.#locks.get(lock));
     return next === undefined && front.length < Math.min(limit, permits);
   }
 
   attach(id: LogIndex, key: string, handle: Handle): void {
-    this.#attachments.set({ lease: id, key }, handle);
-    this.#byId.get(id)!.keys++;
+    if (this.#attachments.add({ key: idKey(id) + key, handle })) this.#counts.attachments++;
+    this.get(id)!.keys++;
     this.#nameBytes += key.length;
   }
 
   detach(id: LogIndex, key: string): void {
-    this.#attachments.delete({ lease: id, key });
-    const lease = this.#byId.get(id);
+    if (this.#attachments.delete(idKey(id) + key)) this.#counts.attachments--;
+    const lease = this.get(id);
     if (lease !== undefined) lease.keys--;
     this.#nameBytes -= key.length;
   }
 
   /** Returns the handles of the attached keys in key order, including those with a tombstone. */
-  handlesOf({ id, keys }: Lease): Int32Array {
+  handlesOf({ key, keys }: Lease): Int32Array {
     const handles = new Int32Array(keys);
-    copyValues(this.#attachments, { lease: id, key: '' }, handles);
+    const attachments = this.#attachments.range(key, undefined);
+    for (let at = 0; at < keys; at++) handles[at] = attachments.next().value.handle;
     return handles;
   }
 
   /** Returns a copy-on-write view. */
   view(): LeasesView {
-    return { byId: this.#byId.clone(), recoveredIndex: this.recoveredIndex, longestLockTtlMs: this.longestLockTtlMs };
+    return {
+      byId: new SortedPages(this.#byId),
+      recoveredIndex: this.recoveredIndex,
+      longestLockTtlMs: this.longestLockTtlMs,
+    };
   }
 
   get #isBlocked(): boolean {
-    return this.recoveredIndex > 0 && this.#byId.get(this.recoveredIndex) !== undefined;
+    return this.recoveredIndex > 0 && this.get(this.recoveredIndex) !== undefined;
   }
 
   /** Marks the leases at the front of the queue, and returns those that were not marked before. */
-  #queueChanged(lock: string, added: number): Lease[] {
-    const length = (this.#locks.get(lock) ?? 0) + added;
-    if (length === 0) this.#locks.delete(lock);
-    else this.#locks.set(lock, length);
-    const { front, next } = this.#frontOf(lock);
-    if (next === undefined) this.#contended.delete(lock);
-    else this.#contended.set(lock, length);
+  #queueChanged(queue: LockQueue, added: number): Lease[] {
+    queue.length += added;
+    this.#counts.queued += added;
+    if (queue.length === 0 && this.#locks.delete(queue.key)) this.#counts.locks--;
+    const { front, next } = this.#frontOf(queue);
+    if (next === undefined) this.#contended.delete(queue.key);
+    else this.#contended.add(queue);
     const admitted = front.filter((lease) => !lease.isAdmitted);
     for (const lease of admitted) lease.isAdmitted = true;
     this.#admitted += admitted.length;
@@ -207,16 +216,21 @@ export class LeaseTable implements RecoveryState {
    *
    * Skips the leases from before a recovery, whose tokens may be lower than those that the lost cluster issued.
    */
-  #frontOf(lock: string): { front: Lease[]; next?: Lease; limit: number } {
+  #frontOf(queue: LockQueue | undefined): { front: Lease[]; next?: Lease; limit: number } {
     const front: Lease[] = [];
     let limit = Number.POSITIVE_INFINITY;
-    const start = { id: this.recoveredIndex + 1, lock, permits: 0, isAdmitted: false, keys: 0 };
-    for (const [lease] of this.#queues.entries(start, [])) {
-      if (lease.lock !== lock) break;
+    for (const { lease } of this.#queued(queue, this.recoveredIndex + 1)) {
       if (front.length >= Math.min(limit, lease.permits)) return { front, next: lease, limit };
       limit = Math.min(limit, lease.permits);
       front.push(lease);
     }
     return { front, limit };
+  }
+
+  /** Iterates over one queue, starting at `lowestId`. */
+  #queued(queue: LockQueue | undefined, lowestId: LogIndex): Iterable<{ readonly lease: Lease }> {
+    return queue === undefined
+      ? []
+      : this.#queues.range(queue.prefix + idKey(lowestId), queue.prefix + idKey(Infinity));
   }
 }

@@ -111,7 +111,10 @@ function listLocks(store: KvStore, query: StoreQuery & { type: 'listLocks' }): S
   const locks: StoredLock[] = [];
   let items = 0;
   let bytes = 0;
-  for (const [name, length] of store.leases.locksFrom(after > prefix ? after : prefix, query.onlyContended === true)) {
+  for (const { key: name, length } of store.leases.locksFrom(
+    after > prefix ? after : prefix,
+    query.onlyContended === true,
+  )) {
     if (!name.startsWith(prefix)) break;
     if (name === after) continue;
     if (items >= maxPageItems || bytes > maxPageBytes) return { type: 'listLocks', locks, more: true };
