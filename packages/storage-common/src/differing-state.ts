@@ -3,6 +3,7 @@ import { open, readdir, rename, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { RaftError, StorageError } from '@raft/core';
 import type { GroupId } from '@raft/core';
+import { closeAfter } from './closing.js';
 import { retryWhileBusy, retryWhileOutOfDescriptors, syncDirectory } from './sync.js';
 
 /*
@@ -26,13 +27,10 @@ export async function saveDifferingState(
   const name = groupId === 'default' ? 'differing' : `differing-${hash}`;
   const partial = resolve(directory, `${name}.partial`);
   try {
-    const handle = await retryWhileOutOfDescriptors(() => open(partial, 'w', 0o600));
-    try {
+    await closeAfter(await retryWhileOutOfDescriptors(() => open(partial, 'w', 0o600)), async (handle) => {
       for await (const chunk of backup) await handle.appendFile(chunk);
       await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    });
     const isFirst = !(await retryWhileOutOfDescriptors(() => readdir(directory))).includes(`${name}.backup`);
     const path = resolve(directory, isFirst ? `${name}.backup` : `${name}.latest.backup`);
     await retryWhileBusy(() => rename(partial, path));

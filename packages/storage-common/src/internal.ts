@@ -1,4 +1,5 @@
 /** @internal Shared by the disk storage backends. Not covered by compatibility guarantees. */
+export { closeAfter, closeOnError } from './closing.js';
 export { checkConsistency } from './consistency.js';
 export { copyMarkerName, MarkedAsCopyError } from './copy-marker.js';
 export { saveDifferingState } from './differing-state.js';
@@ -22,4 +23,11 @@ export { readMark, readNewestSlot, sealMark, SLOT_BYTES, SUPERBLOCK_BYTES, super
 export { SuperblockWriter, writeSuperblockFile, writeWhole } from './superblock-writer.js';
 export type { SuperblockCodec, WritableFile } from './superblock-writer.js';
 export { retryWhileBusy, retryWhileOutOfDescriptors, syncDirectory, syncFile } from './sync.js';
-export { ignoreUnsupported, isBusy, isDenied, isUnsupported, missingFeatureHint } from './system-errors.js';
+export {
+  ignoreMissing,
+  ignoreUnsupported,
+  isBusy,
+  isDenied,
+  isUnsupported,
+  missingFeatureHint,
+} from './system-errors.js';

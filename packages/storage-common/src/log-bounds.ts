@@ -1,5 +1,5 @@
-import { InvalidArgumentError } from '@raft/core';
 import type { HardState, LogBatch, LogIndex, Term, TermRun } from '@raft/core';
+import { nextIndexAfter } from '@raft/core/internal';
 
 /** The log metadata that a storage backend keeps in memory: hard state, index bounds and terms. */
 export class LogBounds {
@@ -34,14 +34,8 @@ export class LogBounds {
    * Returns the next index to append after the batch's reset and truncation. Throws {@link InvalidArgumentError} if
    * they are invalid for this log.
    */
-  protected nextIndex({ resetTo, truncateFrom }: Partial<LogBatch>): LogIndex {
-    const start = (resetTo ?? this.base).index + 1;
-    const next = (resetTo?.index ?? this.lastIndex) + 1;
-    if (truncateFrom === undefined) return next;
-    if (truncateFrom >= start && truncateFrom <= next) return truncateFrom;
-    throw new InvalidArgumentError(
-      `cannot truncate from index ${truncateFrom}: the log contains entries ${start} to ${next - 1}`,
-    );
+  protected nextIndex(batch: Partial<LogBatch>): LogIndex {
+    return nextIndexAfter(this, batch);
   }
 
   /** Applies a batch's hard state, reset and truncation, which precede its appends. The batch must be valid. */

@@ -1,6 +1,7 @@
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { type BackupInfo, type BackupOptions, InvalidArgumentError, type Logger } from '@raft/core';
 import { BackupCheck, checkOptional, checkType, guardLogger } from '@raft/core/internal';
+import { closeAfter } from './closing.js';
 import { keepOtherBackup } from './keep-backup.js';
 import { retryWhileBusy, retryWhileOutOfDescriptors, syncName } from './sync.js';
 
@@ -35,16 +36,13 @@ export async function saveBackup(
   const partial = `${file}.${crypto.randomUUID().slice(0, 8)}.partial`;
   const check = new BackupCheck();
   try {
-    const handle = await retryWhileOutOfDescriptors(() => open(partial, 'wx', 0o600));
-    try {
+    await closeAfter(await retryWhileOutOfDescriptors(() => open(partial, 'wx', 0o600)), async (handle) => {
       for await (const chunk of source.backup(withoutLogger(options))) {
         check.add(chunk);
         await handle.appendFile(chunk);
       }
       await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    });
     const info = check.describe();
     const keptFile = await keepOtherBackup(file, info);
     if (keptFile !== undefined) {

@@ -5,6 +5,7 @@ import type { ListenOptions } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '@raft/core';
+import { closeAfter, closeOnError } from './closing.js';
 import { isLockSocket } from './file-names.js';
 
 // The two ways to lock a directory with a Unix socket on Linux. `directory-lock.ts` combines them with flock(2).
@@ -31,8 +32,7 @@ export async function lockWithAbstractSocket(directory: string): Promise<Release
  * So each process listens on a unique name, and then looks for others. Of any two, at least one sees the other.
  */
 export async function lockWithSocketFile(directory: string): Promise<Release> {
-  const files = await openSocketFiles(directory);
-  try {
+  return closeOnError(await openSocketFiles(directory), async (files) => {
     for (
       let attempt = 1;
       attempt <= maxAttempts && !(await files.hasListener(await listSockets(directory)));
@@ -44,10 +44,7 @@ export async function lockWithSocketFile(directory: string): Promise<Release> {
       await sleep(Math.random() * maxDelayMs);
     }
     throw inUse(directory);
-  } catch (error) {
-    await files.close();
-    throw error;
-  }
+  });
 }
 
 async function tryLock(directory: string, files: SocketFiles): Promise<Release | undefined> {
@@ -71,13 +68,10 @@ async function tryLock(directory: string, files: SocketFiles): Promise<Release |
 export async function checkSocketFiles(directory: string): Promise<void> {
   const names = await listSockets(directory);
   if (names.length === 0) return;
-  const files = await openSocketFiles(directory);
-  try {
+  await closeAfter(await openSocketFiles(directory), async (files) => {
     if (await files.hasListener(names)) throw inUse(directory);
     await files.remove(names);
-  } finally {
-    await files.close();
-  }
+  });
 }
 
 async function listSockets(directory: string): Promise<string[]> {

@@ -1,3 +1,4 @@
+import { closeAfter } from './closing.js';
 import { MARK_BYTES, MARK_OFFSET, SUPERBLOCK_BYTES } from './superblock.js';
 
 /** An open file. `Lane` is a backend's scheduling hint for an fsync. */
@@ -88,14 +89,12 @@ export async function writeSuperblockFile<Slot>(
   codec: Pick<SuperblockCodec<Slot, never>, 'encodeSlot'>,
   superblock: Slot,
 ): Promise<void> {
-  try {
+  await closeAfter(file, async () => {
     await writeWhole(file, Buffer.alloc(SUPERBLOCK_BYTES), 0);
     const { bytes, offset } = codec.encodeSlot(superblock);
     await writeWhole(file, bytes, offset);
     await file.sync();
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /** Writes all of `bytes`. A short write indicates a full disk, so it rejects with `ENOSPC`. */

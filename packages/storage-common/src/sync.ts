@@ -1,6 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { realTime } from '@raft/core/internal';
+import { closeAfter } from './closing.js';
 import { ignoreUnsupported, isBusy, isDenied, isOutOfDescriptors } from './system-errors.js';
 
 /**
@@ -71,10 +72,5 @@ export async function syncName(
 }
 
 async function openAndSync(openHandle: () => Promise<Syncable>): Promise<void> {
-  const handle = await retryWhileOutOfDescriptors(openHandle);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await closeAfter(await retryWhileOutOfDescriptors(openHandle), (handle) => handle.sync());
 }

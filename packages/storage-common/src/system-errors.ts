@@ -38,3 +38,8 @@ export function missingFeatureHint(error: unknown): string {
   if (permission) return `; grant the ${permission} permission${resource ? ` for ${resource}` : ''}`;
   return syscall && isUnsupported(error) ? `; use a file system that supports ${syscall}` : '';
 }
+
+/** A rejection handler for a file that may not exist. */
+export function ignoreMissing(error: unknown): undefined {
+  if (!hasCode(error, 'ENOENT')) throw error;
+}

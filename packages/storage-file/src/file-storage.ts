@@ -13,7 +13,7 @@ import type {
   StorageIdentity,
   Timer,
 } from '@raft/core';
-import { guard, guardLogger, logFailure, realTime, warnOfMisspeltOptions } from '@raft/core/internal';
+import { checkNewSnapshot, guard, guardLogger, logFailure, realTime, warnOfMisspeltOptions } from '@raft/core/internal';
 import { FailStop } from '@raft/storage-common';
 import type { DirectoryWatch } from '@raft/storage-common';
 import { checkDirectoryPath, copyMarkerName, saveDifferingState } from '@raft/storage-common/internal';
@@ -289,11 +289,8 @@ class FileStorage implements Storage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     const open = this.#use();
-    if (open.writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
     const present = open.snapshot;
-    if (present && meta.index < present.last.index) {
-      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the current snapshot ${present.last.index}`);
-    }
+    checkNewSnapshot(meta.index, present?.last.index ?? 0, open.writing !== undefined);
     const id = (present?.id ?? 0) + 1;
     const ended = async (isCommitted: boolean, lane: Lane): Promise<void> => {
       try {

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, StorageError } from '@raft/core';
+import { StorageError } from '@raft/core';
 import type {
   Entry,
   GroupId,
@@ -10,6 +10,7 @@ import type {
   SnapshotWriter,
 } from '@raft/core';
 import { FailStop } from '@raft/storage-common';
+import { checkNewSnapshot } from '@raft/core/internal';
 import { Cleanup } from './compact/cleanup.js';
 import { findLeftovers } from './compact/leftovers.js';
 import type { Database } from './database.js';
@@ -118,12 +119,8 @@ export class GroupStorage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     this.#check();
-    if (this.#writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
     const replaced = this.#group.state.snapshot;
-    const present = replaced?.meta.index ?? 0;
-    if (meta.index < present) {
-      throw new InvalidArgumentError(`snapshot ${meta.index} is older than the current snapshot ${present}`);
-    }
+    checkNewSnapshot(meta.index, replaced?.meta.index ?? 0, this.#writing !== undefined);
     const id = ++this.#snapshotId;
     const ended = (chunks: number, snapshot: SnapshotRecord | undefined): void => {
       this.#writing = undefined;

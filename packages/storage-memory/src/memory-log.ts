@@ -1,5 +1,6 @@
-import { InvalidArgumentError, StorageError } from '@raft/core';
+import { StorageError } from '@raft/core';
 import type { Entry, LogBatch, LogIndex, TermRun } from '@raft/core';
+import { checkConsecutive, checkNotCompacted, compactionError, nextIndexAfter } from '@raft/core/internal';
 
 /** An array-backed log. The first element is the entry after `#base`. */
 export class MemoryLog {
@@ -25,8 +26,9 @@ export class MemoryLog {
    * `RAFT_STORAGE_FULL` if the log would exceed its size limit. In both cases the log is unchanged.
    */
   apply(batch: LogBatch): void {
-    this.#check(batch);
     const { entries, resetTo, truncateFrom } = batch;
+    let next = nextIndexAfter(this, batch);
+    for (const { index } of entries) checkConsecutive(index, next++);
     const kept = resetTo ? 0 : (truncateFrom ?? this.lastIndex + 1) - this.firstIndex;
     const bytes = this.#bytes - bytesOf(this.#entries.slice(kept)) + bytesOf(entries);
     if (entries.length > 0 && bytes > this.#maxBytes) {
@@ -40,11 +42,7 @@ export class MemoryLog {
   }
 
   compact(through: LogIndex): void {
-    if (through > this.lastIndex) {
-      throw new InvalidArgumentError(
-        `cannot compact through index ${through}: the log ends at index ${this.lastIndex}`,
-      );
-    }
+    if (through > this.lastIndex) throw compactionError(through, this.lastIndex);
     if (through < this.firstIndex) return;
     const removed = through - this.#base.index;
     this.#base = { index: through, term: this.#entries[removed - 1]!.term };
@@ -53,10 +51,7 @@ export class MemoryLog {
   }
 
   read(from: LogIndex, to: LogIndex, maxBytes: number): Entry[] {
-    if (from < this.firstIndex) {
-      const message = `entry ${from} has been compacted: the log begins at index ${this.firstIndex}`;
-      throw new StorageError('RAFT_STORAGE_COMPACTED', message);
-    }
+    checkNotCompacted(from, this);
     const found: Entry[] = [];
     let bytes = 0;
     for (let index = from; index <= Math.min(to, this.lastIndex); index++) {
@@ -76,27 +71,6 @@ export class MemoryLog {
 
   entriesOfType(type: Entry['type']): Entry[] {
     return this.#entries.filter((entry) => entry.type === type);
-  }
-
-  #check(batch: LogBatch): void {
-    const first = batch.resetTo ? batch.resetTo.index + 1 : this.firstIndex;
-    let next = batch.resetTo ? first : this.lastIndex + 1;
-    if (batch.truncateFrom !== undefined) {
-      if (batch.truncateFrom < first || batch.truncateFrom > next) {
-        throw new InvalidArgumentError(
-          `cannot truncate from index ${batch.truncateFrom}: the log contains entries ${first} to ${next - 1}`,
-        );
-      }
-      next = batch.truncateFrom;
-    }
-    for (const entry of batch.entries) {
-      if (entry.index !== next) {
-        throw new InvalidArgumentError(
-          `entry ${entry.index} cannot follow entry ${next - 1}: indexes must be consecutive`,
-        );
-      }
-      next++;
-    }
   }
 }
 

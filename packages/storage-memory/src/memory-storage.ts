@@ -1,5 +1,5 @@
 import { EntryType, InvalidArgumentError, StorageError } from '@raft/core';
-import { warnOfMisspeltOptions } from '@raft/core/internal';
+import { checkNewSnapshot, warnOfMisspeltOptions } from '@raft/core/internal';
 import type {
   Entry,
   HardState,
@@ -105,12 +105,7 @@ class MemoryStorage implements Storage {
 
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotWriter> {
     this.#use();
-    if (this.#writing) throw new InvalidArgumentError('a snapshot is already being written; commit or abort it first');
-    if (this.#snapshot && meta.index < this.#snapshot.meta.index) {
-      throw new InvalidArgumentError(
-        `snapshot ${meta.index} is older than the current snapshot ${this.#snapshot.meta.index}`,
-      );
-    }
+    checkNewSnapshot(meta.index, this.#snapshot?.meta.index ?? 0, this.#writing !== undefined);
     this.#writing = memorySnapshotWriter(meta, (snapshot) => {
       this.#writing = undefined;
       this.#snapshot = snapshot ?? this.#snapshot;

@@ -60,12 +60,8 @@ export class SegmentWriter {
 
 export async function syncSegment(directory: string, number: number): Promise<void> {
   // Windows syncs only a file that is open for writing.
-  const handle = await open(pathOf(directory, number, 'log'), 'r+');
-  try {
-    await handle.datasync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(pathOf(directory, number, 'log'), 'r+');
+  await handle.datasync();
 }
 
 const isHead = (bytes: Buffer, at: number): boolean => crc32(bytes.subarray(at, at + 4)) === bytes.readUInt32LE(at + 4);

@@ -1,4 +1,6 @@
 import type { DirectoryWatch, DirectoryWatchOptions } from '@raft/storage-common';
+import { closeAfter } from '@raft/storage-common/internal';
+import { withContext } from '../errors.js';
 
 /**
  * The file system operations that the storage uses. Tests provide an implementation that injects faults. Unless
@@ -61,4 +63,9 @@ export interface File {
   size(): Promise<number>;
   /** Waits for calls in progress. Later calls reject with `StorageError` `RAFT_STORAGE_CLOSED`. */
   close(): Promise<void>;
+}
+
+/** Opens a file for reading, and closes it after `read`. Converts system errors to `StorageError`. */
+export function readFile<T>(fileSystem: FileSystem, path: string, read: (file: File) => Promise<T>): Promise<T> {
+  return withContext(`read ${path}`, async () => closeAfter(await fileSystem.open(path, 'read'), read));
 }

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { RaftError } from '@raft/core';
 import type { StorageIdentity } from '@raft/core';
 import { syncName } from '@raft/storage-common';
-import { checkIdentity, SUPERBLOCK_BYTES, SuperblockWriter, writeSuperblockFile } from '@raft/storage-common/internal';
+import {
+  checkIdentity,
+  closeOnError,
+  SUPERBLOCK_BYTES,
+  SuperblockWriter,
+  writeSuperblockFile,
+} from '@raft/storage-common/internal';
 import type { SuperblockCodec } from '@raft/storage-common/internal';
 import { storeFileName, temporarySuffix } from '../format/layout.js';
 import type { LogPlace, Superblock } from '../format/records.js';
@@ -77,17 +83,13 @@ export async function openSuperblock(
   identity: StorageIdentity,
 ): Promise<{ store: SuperblockFile; content: SuperblockContent }> {
   const path = join(directory, storeFileName);
-  return withContext(`open ${path}`, async () => {
-    const file = await fileSystem.open(path, 'write');
-    try {
+  return withContext(`open ${path}`, async () =>
+    closeOnError(await fileSystem.open(path, 'write'), async (file) => {
       const content = await readSuperblock(file, path);
       checkIdentity(directory, content.superblock.identity, identity);
       return { store: writerOf(file, path, content.superblock), content };
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
-  });
+    }),
+  );
 }
 
 /** Throws `StorageError` `RAFT_STORAGE_CORRUPT` when neither slot is valid. */

@@ -1,6 +1,6 @@
-import { InvalidArgumentError } from '@raft/core';
 import type { Entry, HardState, LogIndex, TermRun } from '@raft/core';
 import { LogBounds } from '@raft/storage-common';
+import { checkConsecutive, compactionError } from '@raft/core/internal';
 import type { ControlRecord } from '../format/records.js';
 
 /** The effect of a batch on the log, without the entries' data. */
@@ -18,11 +18,7 @@ export function termRuns(entries: readonly Entry[]): TermRun[] {
   let term = -1;
   let next = entries[0]?.index ?? 0;
   for (const entry of entries) {
-    if (entry.index !== next++) {
-      throw new InvalidArgumentError(
-        `entry ${entry.index} cannot follow entry ${next - 2}: indexes must be consecutive`,
-      );
-    }
+    checkConsecutive(entry.index, next++);
     if (entry.term === term) continue;
     term = entry.term;
     runs.push({ index: entry.index, term });
@@ -56,14 +52,9 @@ export class LogState extends LogBounds {
   check(change: LogChange): void {
     const { resetTo, compactTo, first, count } = change;
     const next = this.nextIndex(change);
-    if (count > 0 && first !== next) {
-      throw new InvalidArgumentError(`entry ${first} cannot follow entry ${next - 1}: indexes must be consecutive`);
-    }
-    if (compactTo && (compactTo.index >= next || compactTo.index < (resetTo ?? this.base).index)) {
-      throw new InvalidArgumentError(
-        `cannot compact through index ${compactTo.index}: the log ends at index ${next - 1}`,
-      );
-    }
+    if (count > 0) checkConsecutive(first, next);
+    if (compactTo && (compactTo.index >= next || compactTo.index < (resetTo ?? this.base).index))
+      throw compactionError(compactTo.index, next - 1);
   }
 
   /** The change must have passed {@link check}. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { StorageError } from '@raft/core';
 import type { SnapshotMeta } from '@raft/core';
+import { readFile } from '../disk/file-system.js';
 import type { FileSystem } from '../disk/file-system.js';
 import { readSuperblock } from '../disk/superblock-file.js';
 import { FileCorruptionError, withContext } from '../errors.js';
@@ -90,14 +91,7 @@ async function readStore(
   const path = join(directory, storeFileName);
   if (!names.includes(storeFileName))
     throw new FileCorruptionError({ path, offset: 0 }, 'the file is missing, but log or snapshot files exist');
-  return withContext(`read ${path}`, async () => {
-    const file = await fileSystem.open(path, 'read');
-    try {
-      return await readSuperblock(file, path);
-    } finally {
-      await file.close();
-    }
-  });
+  return readFile(fileSystem, path, (file) => readSuperblock(file, path));
 }
 
 /** Returns the start of the torn write that startup would truncate, if any. */

@@ -4,12 +4,13 @@ import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
 import { storageError, withContext } from '../errors.js';
 import { dataBytesOf, ENTRY_HEADER_BYTES, termOf, typeOf } from '../format/entry.js';
-import { FRAME_HEADER_BYTES, FrameType, payloadIsIntact, readHeader } from '../format/frame.js';
+import { FRAME_HEADER_BYTES, FrameType } from '../format/frame.js';
 import type { FrameHeader } from '../format/frame.js';
 import { segmentName, segmentPath } from '../format/layout.js';
 import { PREAMBLE_BYTES } from '../format/preamble.js';
 import { decodeControl, decodeSegment } from '../format/records.js';
 import type { LogPlace } from '../format/records.js';
+import { frameAt } from '../log/frame-at.js';
 
 export interface LogRecordsOptions {
   readonly fileSystem: FileSystem;
@@ -51,7 +52,7 @@ async function* segmentRecords(
   // Skip the preamble, which is not a frame and has no checksum. `examineLog` reports a corrupt preamble.
   for (let offset = PREAMBLE_BYTES; offset < end;) {
     const isTorn = torn !== undefined && torn.segment === id && offset >= torn.offset;
-    const header = await intactFrame(window, id, offset, salt);
+    const header = await frameAt(window, id, offset, salt);
     if (header === undefined) {
       const next = await nextFrame(window, id, offset + 8, end, salt);
       const note = isTorn ? 'incomplete write' : 'invalid record: wrong checksum or position';
@@ -128,21 +129,6 @@ function* entryRecords(place: Place, header: FrameHeader, frame: Buffer, start: 
   }
 }
 
-async function intactFrame(
-  window: FileWindow,
-  segment: number,
-  offset: number,
-  salt: number,
-): Promise<FrameHeader | undefined> {
-  const left = window.size - offset;
-  if (left < FRAME_HEADER_BYTES) return undefined;
-  await window.load(offset, FRAME_HEADER_BYTES);
-  const header = readHeader(window.buffer, window.at(offset), segment, offset, salt);
-  if (!header || header.length > left) return undefined;
-  await window.load(offset, header.length);
-  return payloadIsIntact(window.buffer, window.at(offset), header, salt) ? header : undefined;
-}
-
 async function nextFrame(
   window: FileWindow,
   segment: number,
@@ -151,7 +137,7 @@ async function nextFrame(
   salt: number,
 ): Promise<number> {
   for (let offset = from; offset < end; offset += 8) {
-    if (await intactFrame(window, segment, offset, salt)) return offset;
+    if (await frameAt(window, segment, offset, salt)) return offset;
   }
   return end;
 }

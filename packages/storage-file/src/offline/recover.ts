@@ -1,5 +1,5 @@
 import type { LogBatch, RecoverOptions, RecoverPlan, StoreIdentity } from '@raft/core';
-import { planRecovery, repairFirstError } from '@raft/storage-common/internal';
+import { closeAfter, planRecovery, repairFirstError } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { reopenSuperblock } from '../disk/superblock-file.js';
 import { restoredHardState } from '../log/log-state.js';
@@ -57,13 +57,10 @@ async function appendAs(
   const hardState = restoredHardState(log.builder.state, superblock.hardState);
   const options = { fileSystem, directory, identity, frameKey, segmentBytes, hardState };
   const end = await writeLog({ ...options, recovered: recovered && asFull(recovered) }, batch);
-  const file = await reopenSuperblock(fileSystem, directory, superblock);
-  try {
+  await closeAfter(await reopenSuperblock(fileSystem, directory, superblock), async (file) => {
     await file.mark(end);
     await file.update({ identity, durable: end });
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /**

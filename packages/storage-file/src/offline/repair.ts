@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { ChangeOptions, RepairPlan } from '@raft/core';
-import { writeWhole } from '@raft/storage-common/internal';
+import { closeAfter } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
 import { reopenSuperblock, writeNewSuperblock } from '../disk/superblock-file.js';
@@ -15,9 +15,8 @@ import type { DirectoryContent } from './directory-content.js';
 import { allRecords, findSnapshotCorruption } from './file-records.js';
 import { planRepair } from './repair-plan.js';
 import type { Cut, PlannedRepair } from './repair-plan.js';
+import { writeZeros } from '../start/finish-change.js';
 import { writeLog } from './write-log.js';
-
-const zeros: Buffer = Buffer.alloc(1024 * 1024);
 
 /** See `StorageInspector.repair`. Throws `StorageError` `RAFT_STORAGE_CORRUPT` for unrepairable corruption. */
 export async function repair(
@@ -49,17 +48,12 @@ async function cutLog(fileSystem: FileSystem, directory: string, cut: Cut): Prom
   if (!cut.at) return;
   const { segment, offset } = cut.at;
   const path = segmentPath(directory, segment);
-  await withContext(`truncate ${path}`, async () => {
-    const file = await fileSystem.open(path, 'durable');
-    try {
+  await withContext(`truncate ${path}`, async () =>
+    closeAfter(await fileSystem.open(path, 'durable'), async (file) => {
       const end = (await new FileWindow(file, await file.size()).lastNonZero(offset)) + 1;
-      for (let at = offset; at < end; at += zeros.length) {
-        await writeWhole(file, zeros.subarray(0, Math.min(zeros.length, end - at)), at);
-      }
-    } finally {
-      await file.close();
-    }
-  });
+      await writeZeros(file, offset, end);
+    }),
+  );
 }
 
 /** Records the repaired state in the superblock. If only a snapshot remains, first starts a new log after it. */
@@ -78,13 +72,10 @@ async function updateSuperblock(
     const log = { fileSystem, directory, identity, frameKey, segmentBytes, recovered: undefined, hardState };
     durable = await writeLog(log, { hardState, resetTo: cut.beginAfter, entries: [] });
   }
-  const file = await openSuperblock(fileSystem, directory, content);
-  try {
+  await closeAfter(await openSuperblock(fileSystem, directory, content), async (file) => {
     await file.mark(durable);
     await file.update({ identity, durable, hardState, snapshot: dropSnapshot ? undefined : snapshotOf(content) });
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 function openSuperblock(

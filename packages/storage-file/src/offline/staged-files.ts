@@ -1,3 +1,4 @@
+import { closeOnError } from '@raft/storage-common/internal';
 import type { File, FileSystem, OpenMode } from '../disk/file-system.js';
 import { isZero } from '../disk/file-window.js';
 import { temporarySuffix } from '../format/layout.js';
@@ -78,15 +79,11 @@ export class StagedFiles {
     if (!this.#has(name)) throw systemError('ENOENT', path);
     const staged = this.#files.get(name);
     if (staged?.isMade) return fileOf(staged, undefined);
-    const present = await this.#fileSystem.open(path, 'read');
-    try {
+    return closeOnError(await this.#fileSystem.open(path, 'read'), async (present) => {
       const file = staged ?? { isMade: false, bytes: await present.size(), writes: [] };
       this.#files.set(name, file);
       return fileOf(file, present);
-    } catch (error) {
-      await present.close();
-      throw error;
-    }
+    });
   }
 
   #has(name: string): boolean {

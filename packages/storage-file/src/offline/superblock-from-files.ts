@@ -1,5 +1,5 @@
+import { readFile } from '../disk/file-system.js';
 import type { FileSystem } from '../disk/file-system.js';
-import { withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, payloadIsIntact, readHeader, saltOf } from '../format/frame.js';
 import { segmentPath, snapshotPath } from '../format/layout.js';
 import { PREAMBLE_BYTES, readPreamble, segmentMagic, snapshotMagic } from '../format/preamble.js';
@@ -39,15 +39,10 @@ function contentOf({ identity, frameKey }: Owner): SuperblockContent {
 }
 
 async function headOf(fileSystem: FileSystem, path: string): Promise<Buffer> {
-  return withContext(`read ${path}`, async () => {
-    const file = await fileSystem.open(path, 'read');
-    try {
-      const head = Buffer.alloc(Math.min(headBytes, await file.size()));
-      await file.read(head, 0);
-      return head;
-    } finally {
-      await file.close();
-    }
+  return readFile(fileSystem, path, async (file) => {
+    const head = Buffer.alloc(Math.min(headBytes, await file.size()));
+    await file.read(head, 0);
+    return head;
   });
 }
 

@@ -1,5 +1,6 @@
 import { StorageError } from '@raft/core';
 import type { SnapshotMeta, SnapshotReader } from '@raft/core';
+import { closeOnError } from '@raft/storage-common/internal';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileCorruptionError, storageError, withContext } from '../errors.js';
 import { FRAME_HEADER_BYTES, FrameType, frameBytes } from '../format/frame.js';
@@ -15,15 +16,12 @@ export async function openSnapshotFile(
   path: string,
   frameKey: string,
 ): Promise<SnapshotFileReader> {
-  return withContext(`read ${path}`, async () => {
-    const file = await fileSystem.open(path, 'read');
-    try {
-      return new SnapshotFileReader(await readSnapshotFile(file, path, frameKey));
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
-  });
+  return withContext(`read ${path}`, async () =>
+    closeOnError(
+      await fileSystem.open(path, 'read'),
+      async (file) => new SnapshotFileReader(await readSnapshotFile(file, path, frameKey)),
+    ),
+  );
 }
 
 /** A section of the file, for the offline tool. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { writeWhole } from '@raft/storage-common/internal';
+import { closeAfter, ignoreMissing, writeWhole } from '@raft/storage-common/internal';
 import { withContext } from '../errors.js';
+import { readFile } from '../disk/file-system.js';
 import type { File, FileSystem } from '../disk/file-system.js';
 import { decodeChangeFile } from '../format/change.js';
 import type { DirectoryChange, FileChange, FileWrite } from '../format/change.js';
@@ -20,21 +21,18 @@ const zeros: Buffer = Buffer.alloc(1024 * 1024);
  */
 export async function finishChange(fileSystem: FileSystem, directory: string): Promise<string | undefined> {
   const path = join(directory, changeName);
-  const change = await withContext(`read ${path}`, () => readChange(fileSystem, path));
+  const change = await readChange(fileSystem, path);
   if (change) await applyChange(fileSystem, directory, change);
   else await removeChange(fileSystem, directory);
   return change && `completed an interrupted ${change.what}`;
 }
 
-async function readChange(fileSystem: FileSystem, path: string): Promise<DirectoryChange | undefined> {
-  const file = await fileSystem.open(path, 'read');
-  try {
+function readChange(fileSystem: FileSystem, path: string): Promise<DirectoryChange | undefined> {
+  return readFile(fileSystem, path, async (file) => {
     const bytes = Buffer.alloc(await file.size());
     await file.read(bytes, 0);
     return decodeChangeFile(bytes, path);
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /** Applies the change recorded in the `change` file, then removes that file. */
@@ -59,20 +57,22 @@ async function changeFile(
   path: string,
   { removed, madeBytes, writes }: FileChange,
 ): Promise<void> {
-  if (removed) return removeIfExists(fileSystem, path);
+  if (removed) return fileSystem.remove(path).catch(ignoreMissing);
   if (madeBytes > 0) {
-    await removeIfExists(fileSystem, path + temporarySuffix);
+    await fileSystem.remove(path + temporarySuffix).catch(ignoreMissing);
     return replaceFile(fileSystem, path, (file) =>
       writeAll(file, [{ offset: 0, data: new Uint8Array(), zeros: madeBytes }, ...writes]),
     );
   }
-  const file = await fileSystem.open(path, 'write');
-  try {
-    await writeAll(file, writes);
+  await writeAndSync(await fileSystem.open(path, 'write'), (file) => writeAll(file, writes));
+}
+
+/** Closes the file once the writes are durable. */
+function writeAndSync(opened: File, write: (file: File) => Promise<void>): Promise<void> {
+  return closeAfter(opened, async (file) => {
+    await write(file);
     await file.sync();
-  } finally {
-    await file.close();
-  }
+  });
 }
 
 /** Writes a temporary file and renames it once its contents are durable. */
@@ -82,29 +82,19 @@ export async function replaceFile(
   fill: (file: File) => Promise<void>,
 ): Promise<void> {
   const temporary = path + temporarySuffix;
-  const file = await fileSystem.open(temporary, 'create');
-  try {
-    await fill(file);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeAndSync(await fileSystem.open(temporary, 'create'), fill);
   await fileSystem.rename(temporary, path);
 }
 
 async function writeAll(file: File, writes: readonly FileWrite[]): Promise<void> {
   for (const { offset, data, zeros: count } of writes) {
     if (count === 0) await writeWhole(file, data, offset);
-    for (let at = 0; at < count; at += zeros.length) {
-      await writeWhole(file, zeros.subarray(0, Math.min(zeros.length, count - at)), offset + at);
-    }
+    else await writeZeros(file, offset, offset + count);
   }
 }
 
-async function removeIfExists(fileSystem: FileSystem, path: string): Promise<void> {
-  await fileSystem.remove(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error;
-  });
+export async function writeZeros(file: File, from: number, to: number): Promise<void> {
+  for (let at = from; at < to; at += zeros.length) await writeWhole(file, zeros.subarray(0, to - at), at);
 }
 
 /**
@@ -116,13 +106,7 @@ async function removeChange(fileSystem: FileSystem, directory: string): Promise<
   await withContext(
     `remove ${path}`,
     async () => {
-      const file = await fileSystem.open(path, 'write');
-      try {
-        await writeWhole(file, zeros.subarray(0, 1), 0);
-        await file.sync();
-      } finally {
-        await file.close();
-      }
+      await writeAndSync(await fileSystem.open(path, 'write'), (file) => writeWhole(file, Buffer.alloc(1), 0));
       await fileSystem.remove(path);
       await fileSystem.syncDirectory(directory);
     },

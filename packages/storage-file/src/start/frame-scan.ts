@@ -1,6 +1,7 @@
 import type { FileWindow } from '../disk/file-window.js';
-import { FRAME_HEADER_BYTES, FrameFlag, FrameType, payloadIsIntact, readHeader } from '../format/frame.js';
+import { FrameFlag, FrameType } from '../format/frame.js';
 import type { FrameHeader } from '../format/frame.js';
+import { frameAt } from '../log/frame-at.js';
 
 export interface ScanStart {
   readonly segment: number;
@@ -35,29 +36,13 @@ export async function scanFrames(window: FileWindow, start: ScanStart, visit: Fr
   // The segment header is written together with the first batch, so no write is complete until that batch is.
   let end = { offset, previous: previous ?? 0, writeOffset: 0 };
   for (;;) {
-    const header = await nextFrame(window, start, offset, previous);
-    if (!header) return { ...end, brokenAt: offset, brokenPrevious: previous ?? 0 };
-    const verdict = visit(header, window.buffer, window.at(offset));
-    if (verdict === 'stop') return { ...end, brokenAt: offset, brokenPrevious: previous ?? 0 };
+    const header = await frameAt(window, start.segment, offset, start.salt);
+    const isNext = header !== undefined && (previous === undefined || header.previous === previous);
+    if (!isNext || visit(header, window.buffer, window.at(offset)) === 'stop')
+      return { ...end, brokenAt: offset, brokenPrevious: previous ?? 0 };
     offset += header.length;
     previous = header.headerCrc;
     const isComplete = header.type !== FrameType.batch || (header.flags & FrameFlag.lastOfBatch) !== 0;
     if (isComplete) end = { offset, previous, writeOffset: header.writeOffset };
   }
-}
-
-async function nextFrame(
-  window: FileWindow,
-  { segment, salt }: ScanStart,
-  offset: number,
-  previous: number | undefined,
-): Promise<FrameHeader | undefined> {
-  const left = window.size - offset;
-  if (left < FRAME_HEADER_BYTES) return undefined;
-  if (!window.has(offset, FRAME_HEADER_BYTES)) await window.load(offset, FRAME_HEADER_BYTES);
-  const header = readHeader(window.buffer, window.at(offset), segment, offset, salt);
-  if (!header || header.length > left) return undefined;
-  if (previous !== undefined && header.previous !== previous) return undefined;
-  if (!window.has(offset, header.length)) await window.load(offset, header.length);
-  return payloadIsIntact(window.buffer, window.at(offset), header, salt) ? header : undefined;
 }

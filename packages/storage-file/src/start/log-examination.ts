@@ -1,7 +1,8 @@
 import type { StorageError } from '@raft/core';
+import { readFile } from '../disk/file-system.js';
 import type { FileSystem } from '../disk/file-system.js';
 import { FileWindow } from '../disk/file-window.js';
-import { logCorruption, withContext } from '../errors.js';
+import { logCorruption } from '../errors.js';
 import { segmentPath } from '../format/layout.js';
 import type { SuperblockContent } from '../format/superblock.js';
 import { scanFrames } from './frame-scan.js';
@@ -139,14 +140,7 @@ async function withWindow<T>(
   use: (window: FileWindow) => Promise<T>,
 ): Promise<T> {
   const path = segmentPath(options.directory, id);
-  return withContext(`read ${path}`, async () => {
-    const file = await options.fileSystem.open(path, 'read');
-    try {
-      return await use(new FileWindow(file, await file.size()));
-    } finally {
-      await file.close();
-    }
-  });
+  return readFile(options.fileSystem, path, async (file) => use(new FileWindow(file, await file.size())));
 }
 
 function tailOf(

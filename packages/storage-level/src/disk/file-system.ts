@@ -1,12 +1,7 @@
 import { stat } from 'node:fs/promises';
+import { ignoreMissing } from '@raft/storage-common/internal';
 
 /** Throws on any error except ENOENT. A false negative would lose data, because callers replace missing files. */
 export async function exists(path: string): Promise<boolean> {
-  try {
-    await stat(path);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
+  return (await stat(path).catch(ignoreMissing)) !== undefined;
 }

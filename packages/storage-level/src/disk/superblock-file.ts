@@ -4,6 +4,8 @@ import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncName } from '@raft/storage-common';
 import {
+  closeOnError,
+  ignoreMissing,
   retryWhileBusy,
   SUPERBLOCK_BYTES,
   SuperblockWriter,
@@ -63,21 +65,13 @@ export interface OpenSuperblock extends SuperblockContent {
 /** Returns undefined if the file does not exist. See {@link decodeSuperblock} for errors. */
 export async function openSuperblock(directory: string, mode: 'read' | 'write'): Promise<OpenSuperblock | undefined> {
   const path = join(directory, superblockName);
-  let handle: FileHandle;
-  try {
-    handle = await open(path, mode === 'read' ? constants.O_RDONLY : constants.O_RDWR);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
-  try {
+  const opened = await open(path, mode === 'read' ? constants.O_RDONLY : constants.O_RDWR).catch(ignoreMissing);
+  if (opened === undefined) return undefined;
+  return closeOnError(opened, async (handle) => {
     // If the file ends after the slots, the mark reads as zeros, which means that there is no mark.
     const bytes = Buffer.alloc(SUPERBLOCK_BYTES);
     await handle.read(bytes, 0, bytes.length, 0);
     const content = decodeSuperblock(bytes, path);
     return { ...content, file: writerOf(handle, content.slot) };
-  } catch (error) {
-    await handle.close();
-    throw error;
-  }
+  });
 }

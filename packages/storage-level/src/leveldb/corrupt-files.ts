@@ -1,5 +1,6 @@
 import { open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreMissing } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { corrupt } from '../errors.js';
 import { databaseName } from '../format/layout.js';
@@ -27,10 +28,7 @@ export interface CorruptFile {
  */
 export async function findCorruptFiles(directory: string, isMarkCorrupt: boolean): Promise<CorruptFile[]> {
   const database = join(directory, databaseName);
-  const names = await readdir(database).catch((error: NodeJS.ErrnoException): string[] => {
-    if (error.code === 'ENOENT') return [];
-    throw error;
-  });
+  const names = (await readdir(database).catch(ignoreMissing)) ?? [];
   const current = join(databaseName, currentName);
   if (!names.includes(currentName)) return [missing(current, `${join(directory, current)} is missing`)];
   const content = await readFile(join(database, currentName), 'latin1');
@@ -139,28 +137,19 @@ export function unreadableFile(files: readonly CorruptFile[]): string | undefine
  * Returns undefined if the file does not exist. LevelDB reports missing tables itself, and a process in another
  * container may remove logs.
  */
-async function ifExists(reading: Promise<Buffer>): Promise<Buffer | undefined> {
-  return reading.catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
-}
+const ifExists = (reading: Promise<Buffer>): Promise<Buffer | undefined> => reading.catch(ignoreMissing);
 
 /** Reads the whole file, into `memory` if that is large enough. */
 async function readInto(path: string, memory: Buffer): Promise<Buffer> {
-  const handle = await open(path);
-  try {
-    const { size } = await handle.stat();
-    const bytes = memory.length < size ? Buffer.allocUnsafeSlow(size) : memory.subarray(0, size);
-    for (let at = 0; at < size;) {
-      const { bytesRead } = await handle.read(bytes, at, size - at, at);
-      if (bytesRead === 0) return bytes.subarray(0, at);
-      at += bytesRead;
-    }
-    return bytes;
-  } finally {
-    await handle.close();
+  await using handle = await open(path);
+  const { size } = await handle.stat();
+  const bytes = memory.length < size ? Buffer.allocUnsafeSlow(size) : memory.subarray(0, size);
+  for (let at = 0; at < size;) {
+    const { bytesRead } = await handle.read(bytes, at, size - at, at);
+    if (bytesRead === 0) return bytes.subarray(0, at);
+    at += bytesRead;
   }
+  return bytes;
 }
 
 /** Returns one message per torn log tail. Throws {@link StorageError} `RAFT_STORAGE_CORRUPT` for other corruption. */

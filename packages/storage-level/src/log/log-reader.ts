@@ -1,6 +1,7 @@
 import type { ClassicLevel } from 'classic-level';
 import { EntryType, StorageError } from '@raft/core';
 import type { Entry, LogIndex, Term, TermRun } from '@raft/core';
+import { checkNotCompacted } from '@raft/core/internal';
 import { corrupt } from '../errors.js';
 import type { Group } from './group.js';
 import { groupOf } from '../format/keys.js';
@@ -28,14 +29,8 @@ export async function readEntries(
 ): Promise<Entry[]> {
   // A write in flight may have replaced entries already, while `group.state` still describes the old ones.
   while (group.rewriting) await group.rewriting;
-  const { firstIndex, lastIndex } = group.state;
-  if (from < firstIndex) {
-    throw new StorageError(
-      'RAFT_STORAGE_COMPACTED',
-      `entry ${from} has been compacted: the log begins at index ${firstIndex}`,
-    );
-  }
-  const end = Math.min(to, lastIndex);
+  checkNotCompacted(from, group.state);
+  const end = Math.min(to, group.state.lastIndex);
   if (from > end) return [];
   const termOf = termsFrom(group, from);
   const found: Entry[] = [];
@@ -117,24 +112,20 @@ async function* storedEntries(
 ): AsyncGenerator<StoredEntry[]> {
   const { level, salt, path } = source;
   // Create the iterator before the first await, because it sees the database as of its creation.
-  const iterator = level.iterator({
+  await using iterator = level.iterator({
     ...keys.entries(from, to),
     highWaterMarkBytes: Math.max(1, Math.min(chunkBytes, readBytes)),
     fillCache: false,
   });
-  try {
-    for (;;) {
-      const pairs = await iterator.nextv(readCount);
-      if (pairs.length === 0) return;
-      yield pairs.map(([key, value]) => {
-        const index = keys.indexOf(key);
-        const stored = decodeEntry(salt, key, index, value);
-        if (stored === undefined) throw corruptEntry(path, groupOf(keys.record), index, 'failed verification');
-        return stored;
-      });
-    }
-  } finally {
-    await iterator.close();
+  for (;;) {
+    const pairs = await iterator.nextv(readCount);
+    if (pairs.length === 0) return;
+    yield pairs.map(([key, value]) => {
+      const index = keys.indexOf(key);
+      const stored = decodeEntry(salt, key, index, value);
+      if (stored === undefined) throw corruptEntry(path, groupOf(keys.record), index, 'failed verification');
+      return stored;
+    });
   }
 }
 

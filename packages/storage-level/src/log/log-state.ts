@@ -1,6 +1,6 @@
-import { InvalidArgumentError } from '@raft/core';
 import type { HardState, LogBatch, TermRun } from '@raft/core';
 import { LogBounds } from '@raft/storage-common';
+import { checkConsecutive, compactionError } from '@raft/core/internal';
 import type { GroupRecord, SnapshotRecord } from '../format/records.js';
 
 /** A change to one group. Its parts are applied in this order: resetTo, truncateFrom, entries, compactTo. */
@@ -43,17 +43,8 @@ export class LogState extends LogBounds {
   check(change: Change): void {
     const { entries, compactTo } = change;
     let next = this.nextIndex(change);
-    for (const { index } of entries) {
-      if (index !== next) {
-        throw new InvalidArgumentError(`entry ${index} cannot follow entry ${next - 1}: indexes must be consecutive`);
-      }
-      next++;
-    }
-    if (compactTo && compactTo.index >= next) {
-      throw new InvalidArgumentError(
-        `cannot compact through index ${compactTo.index}: the log ends at index ${next - 1}`,
-      );
-    }
+    for (const { index } of entries) checkConsecutive(index, next++);
+    if (compactTo && compactTo.index >= next) throw compactionError(compactTo.index, next - 1);
   }
 
   /** The change must have passed {@link check}. */

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { existingCopyError } from '@raft/storage-common/internal';
+import { closeAfter, existingCopyError } from '@raft/storage-common/internal';
 import { exists } from '../disk/file-system.js';
 import { createSuperblock } from '../disk/superblock-file.js';
 import { withContext } from '../errors.js';
@@ -67,11 +67,8 @@ export async function applyChange(
 }
 
 async function writeSuperblock(directory: string, store: StoreRecord, writes: number): Promise<void> {
-  const file = await createSuperblock(directory, store);
-  try {
+  await closeAfter(await createSuperblock(directory, store), async (file) => {
     await file.mark(writes);
     await file.update({ writes });
-  } finally {
-    await file.close();
-  }
+  });
 }
