@@ -1,6 +1,6 @@
 import { ChannelError } from '@raft/core';
-import type { Address, Channel, Connector, RequestOptions, Timer } from '@raft/core';
-import { onAbort, realTime } from '@raft/core/internal';
+import type { Address, Channel, Connector, RequestOptions } from '@raft/core';
+import { finishesWithin, onAbort, realTime } from '@raft/core/internal';
 import type { Discover } from '@raft/net';
 import { createDiscovery } from '@raft/net/internal';
 import type { SeedingConnector } from '@raft/service/internal';
@@ -37,14 +37,10 @@ export function discoveringConnector(connector: Connector, discover: Discover, c
   };
 
   const waitForLookup = async ({ timeoutMs = 5000, signal }: RequestOptions = {}): Promise<never> => {
-    let timer: Timer | undefined;
-    let unwatch: (() => void) | undefined;
-    await new Promise<void>((resolve) => {
-      timer = realTime.setTimeout(resolve, timeoutMs);
-      unwatch = signal && onAbort(signal, resolve);
-      void refresh().then(resolve);
-    });
-    timer?.cancel();
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const unwatch = signal && onAbort(signal, end);
+    void refresh().then(end);
+    await finishesWithin(ended, timeoutMs);
     unwatch?.();
     if (signal?.aborted === true) throw new ChannelError('RAFT_ABORTED', 'the request was aborted', 'no');
     throw new ChannelError('RAFT_CHANNEL_LOST', problem, 'no');

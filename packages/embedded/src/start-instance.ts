@@ -7,6 +7,7 @@ import {
   checkOptional,
   checkOptions,
   checkTimeout,
+  finishesWithin,
   guard,
   guardLogger,
   isError,
@@ -24,7 +25,6 @@ import type { JoinOptions } from './options.js';
 import { startBackend } from './start-backend.js';
 import { advisingThread } from './thread/blocked-warning.js';
 import type { StartingThread } from './thread/start-thread.js';
-import { finishesWithin } from './time-limit.js';
 
 /** Implements `joinCluster`. */
 export async function startInstance(

@@ -1,6 +1,6 @@
 import { ChannelError } from '@raft/core';
-import type { Address, NodeId, NodeStatus, Timer, Transport } from '@raft/core';
-import { realTime } from '@raft/core/internal';
+import type { Address, NodeId, NodeStatus, Transport } from '@raft/core';
+import { finishesWithin } from '@raft/core/internal';
 import type { OptionNames } from './options.js';
 
 export interface SameClusterOptions {
@@ -66,9 +66,5 @@ async function probeMember(
 }
 
 async function within(timeoutMs: number, probed: Promise<ProbeResult>): Promise<ProbeResult> {
-  let timer: Timer | undefined;
-  const timedOut = new Promise<ProbeResult>(
-    (resolve) => (timer = realTime.setTimeout(() => resolve('none'), timeoutMs)),
-  );
-  return Promise.race([probed, timedOut]).finally(() => timer?.cancel());
+  return (await finishesWithin(probed, timeoutMs)) ? probed : 'none';
 }

@@ -49,21 +49,17 @@ export function createTransport(hub: Hub, options: MemoryTransportOptions): Tran
   };
 
   function link(to: NodeId, group: GroupId): Link {
-    const groups = links.get(to) ?? new Map<GroupId, Link>();
-    links.set(to, groups);
-    let found = groups.get(group);
-    if (found === undefined) {
-      found = createLink({
+    const groups = links.getOrInsertComputed(to, () => new Map());
+    return groups.getOrInsertComputed(group, () =>
+      createLink({
         clock: hub.clock,
         random: hub.random,
         faults: () => hub.faults(),
         maxQueuedBytes: hub.maxQueuedBytes,
         deliver: (messages) => hub.deliver(nodeId, to, group, messages),
         dropped: (count) => void (hub.stats.dropped += count),
-      });
-      groups.set(group, found);
-    }
-    return found;
+      }),
+    );
   }
 
   return {

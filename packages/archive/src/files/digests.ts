@@ -38,8 +38,7 @@ export class Digests {
   /** Replaces a row's bytes. Undefined means that the row does not exist. */
   replace(id: string, before: Uint8Array | undefined, after: Uint8Array | undefined): void {
     const [table, hash] = [tableOf(id), hashId(id)];
-    let sums = this.#sums.get(table);
-    if (sums === undefined) this.#sums.set(table, (sums = new Uint32Array(GROUPS)));
+    const sums = this.#sums.getOrInsertComputed(table, () => new Uint32Array(GROUPS));
     sums[groupOf(hash)]! += (after ? crc32(after, hash) : 0) - (before ? crc32(before, hash) : 0);
   }
 

@@ -1,4 +1,5 @@
 import { realTime } from './real-time.js';
+import type { Timer } from './real-time.js';
 
 interface Listener {
   readonly tasks: Set<() => void>;
@@ -56,4 +57,11 @@ export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
     const timer = realTime.setTimeout(wake, Math.max(0, delayMs));
     const stopListening = signal && onAbort(signal, wake);
   });
+}
+
+/** Resolves with whether `work` finished in time, or rejects with its error. Late work is not canceled. */
+export function finishesWithin(work: Promise<unknown>, timeoutMs: number): Promise<boolean> {
+  let timer: Timer | undefined;
+  const timedOut = new Promise<boolean>((resolve) => (timer = realTime.setTimeout(() => resolve(false), timeoutMs)));
+  return Promise.race([work.then(() => true), timedOut]).finally(() => timer?.cancel());
 }

@@ -95,9 +95,9 @@ const MAX_WARNINGS = 100;
 const warned = new WeakMap<Logger, Set<string>>();
 
 export function isFirstWarning(logger: Logger, id: string): boolean {
-  const seen = warned.get(logger) ?? new Set();
+  const seen = warned.getOrInsertComputed(logger, () => new Set());
   if (seen.has(id) || seen.size === MAX_WARNINGS) return false;
-  warned.set(logger, seen.add(id));
+  seen.add(id);
   return true;
 }
 

@@ -8,7 +8,15 @@ import {
   TimeoutError,
 } from '@raft/core';
 import type { Channel, Connector, JobContext, Logger, NodeId } from '@raft/core';
-import { captureContext, checkType, type InContext, realTime, sleep, traitsOf } from '@raft/core/internal';
+import {
+  captureContext,
+  checkType,
+  finishesWithin,
+  type InContext,
+  realTime,
+  sleep,
+  traitsOf,
+} from '@raft/core/internal';
 import { instanceOf } from '../app/instance.js';
 import type { Backend } from '../backend.js';
 import { forwardingConnector } from '../local-connector.js';
@@ -19,7 +27,6 @@ import { Host } from './host.js';
 import type { WorkerState } from './protocol.js';
 import type { Role } from './role.js';
 import { Roles } from './roles.js';
-import { finishesWithin } from '../time-limit.js';
 
 /** How long `joinCluster` waits for another process to start the node, which includes replaying its log. */
 const maxJoinMs = 60_000;

@@ -82,12 +82,11 @@ export class JobRelay {
     this.#runs.set(run, context);
     publish();
     if (signal.aborted) return;
-    let end!: () => void;
+    const { promise: ended, resolve: end, reject } = Promise.withResolvers<void>();
+    this.#waits.add(end);
     try {
-      await new Promise<void>((resolve, reject) => {
-        this.#waits.add((end = resolve));
-        this.#link.call('runJob', { job, run, token, heldUntil }).then(resolve, reject);
-      });
+      this.#link.call('runJob', { job, run, token, heldUntil }).then(end, reject);
+      await ended;
     } finally {
       this.#waits.delete(end);
     }

@@ -1,7 +1,7 @@
 import type { Worker } from 'node:worker_threads';
 import { InvalidArgumentError, NodeStoppedError } from '@raft/core';
 import type { JobContext, NodeId, RaftError } from '@raft/core';
-import { bindContext, packageVersion, realTime } from '@raft/core/internal';
+import { bindContext, finishesWithin, packageVersion, realTime } from '@raft/core/internal';
 import type { LeaseLostError } from '@raft/kv';
 import type { RenewalDelegate } from '@raft/kv/internal';
 import type { Backend } from '../backend.js';
@@ -14,7 +14,7 @@ import type { ApplicationMethods, LinkToWorker, Start } from './protocol.js';
 import { newSharedText, readText } from './shared-text.js';
 import { msUntil, newSharedTime, readClock, setFromNow } from './shared-time.js';
 import { readDefaults } from './thread-defaults.js';
-import { diskWaitMs, finishesWithin } from '../time-limit.js';
+import { diskWaitMs } from '../time-limit.js';
 
 /** A worker with the events that may occur before this module has loaded. */
 export interface LoadingWorker {

@@ -1,6 +1,6 @@
 import type { LookupAddress, ResolverOptions } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
-import { onAbort, realTime } from '@raft/core/internal';
+import { finishesWithin, onAbort, realTime } from '@raft/core/internal';
 import { listedInHostsFile, searchedNames } from './resolver-config.js';
 
 type Addresses = readonly LookupAddress[];
@@ -150,12 +150,5 @@ export function isMissingName(error: unknown): boolean {
 }
 
 export function settlesWithin(work: Promise<unknown>, ms: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const timer = realTime.setTimeout(() => resolve(false), ms);
-    const settled = (): void => {
-      timer.cancel();
-      resolve(true);
-    };
-    work.then(settled, settled);
-  });
+  return finishesWithin(Promise.allSettled([work]), ms);
 }

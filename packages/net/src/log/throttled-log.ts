@@ -31,9 +31,8 @@ export function throttledLog(logger: Logger, clock: Clock): ThrottledLog {
       return write('seldom', seldomPerSecond, level, message, omitted > 0 ? { ...fields, omitted } : fields);
     }
     const now = clock.now();
-    const window = windows.get(topic) ?? { from: now, lines: 0, omitted: 0 };
     if (windows.size >= maxTopics && !windows.has(topic)) windows.clear();
-    windows.set(topic, window);
+    const window = windows.getOrInsert(topic, { from: now, lines: 0, omitted: 0 });
     if (now - window.from >= windowMs) {
       window.from = now;
       window.lines = 0;

@@ -24,9 +24,9 @@ export class ReadSets implements ChangeObserver {
   set(reader: Reader, reads: ReadSet): void {
     this.delete(reader);
     this.#reads.set(reader, reads);
-    for (const scope of reads.scopes) this.#byScope.set(scope, (this.#byScope.get(scope) ?? new Set()).add(reader));
+    for (const scope of reads.scopes) this.#byScope.getOrInsertComputed(scope, () => new Set()).add(reader);
     for (const range of reads.ranges)
-      this.#byRange.set(range.scope, (this.#byRange.get(range.scope) ?? new Map()).set(range, reader));
+      this.#byRange.getOrInsertComputed(range.scope, () => new Map()).set(range, reader);
   }
 
   delete(reader: Reader): void {

@@ -49,10 +49,7 @@ export class LockBatcher {
 
   /** Counts a lease that has joined the lock's queue. */
   joined(lock: Uint8Array): void {
-    const name = toBinary(lock);
-    const queue = this.#queues.get(name);
-    if (queue === undefined) this.#queues.set(name, { leases: 1, delayed: [], timer: undefined });
-    else queue.leases++;
+    this.#queues.getOrInsert(toBinary(lock), { leases: 0, delayed: [], timer: undefined }).leases++;
   }
 
   /** Call this once for each {@link joined}, right after sending the lease's release. */

@@ -26,12 +26,8 @@ export class MirrorWaits {
     probe: (ended: AbortSignal) => Promise<void>,
   ): Promise<void> {
     const ended = new LinkedController(this.#closed, signal);
-    let reject!: (error: unknown) => void;
-    let waiter!: Waiter;
-    const done = new Promise<void>((resolve, fail) => {
-      waiter = { revision, resolve };
-      reject = fail;
-    });
+    const { promise: done, resolve, reject } = Promise.withResolvers<void>();
+    const waiter = { revision, resolve };
     this.#waiters.add(waiter);
     const timer = this.#clock.setTimer(this.#clock.now() + timeoutMs, () =>
       reject(new TimeoutError(`the mirror did not reach revision ${revision} within ${timeoutMs} ms`)),

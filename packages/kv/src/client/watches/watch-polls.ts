@@ -16,15 +16,11 @@ export interface WatchPoll extends LongPoll<'watch'> {
   readonly request: (waitMs: number, position?: PollPosition) => PreparedRequest<'watch'>;
 }
 
-class PendingResult {
-  resolve!: (changes: KvChanges) => void;
-  reject!: (error: unknown) => void;
-  readonly promise = new Promise<KvChanges>((resolve, reject) => Object.assign(this, { resolve, reject }));
-
-  constructor() {
-    // Each waiting watch reports the failure, and there may be none.
-    this.promise.catch(() => {});
-  }
+function pendingResult(): PromiseWithResolvers<KvChanges> {
+  const result = Promise.withResolvers<KvChanges>();
+  // Each waiting watch reports the failure, and there may be none.
+  result.promise.catch(() => {});
+  return result;
 }
 
 interface SharedPoll {
@@ -34,7 +30,7 @@ interface SharedPoll {
   /** The server of the first attempt. */
   readonly server: Address;
   /** Settles with the response, or earlier with progress, and is then replaced. */
-  result: PendingResult;
+  result: PromiseWithResolvers<KvChanges>;
   watchers: number;
 }
 
@@ -93,7 +89,7 @@ export class WatchPolls {
     const position = { fromRevision, pollGroup: this.#group, pollId: ++this.#lastId };
     const controller = new AbortController();
     const server = this.#dispatcher.servers.target;
-    const shared: SharedPoll = { name, position, controller, server, result: new PendingResult(), watchers: 0 };
+    const shared: SharedPoll = { name, position, controller, server, result: pendingResult(), watchers: 0 };
     this.#remember(shared);
     LongPolls.of(this.#dispatcher)
       .send({ ...poll, request: (waitMs) => poll.request(waitMs, position), signal: controller.signal })
@@ -130,7 +126,7 @@ export class WatchPolls {
         continue;
       }
       shared.position.fromRevision = next;
-      shared.result = new PendingResult();
+      shared.result = pendingResult();
       shared.watchers++;
       this.#remember(shared);
       kept.push(shared);

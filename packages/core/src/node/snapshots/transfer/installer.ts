@@ -17,8 +17,7 @@ export class SnapshotInstaller {
   #isInstalling = false;
   #endRestoring: () => void = () => {};
   #isStopped = false;
-  #stop: () => void = () => {};
-  readonly #stopping: Promise<undefined> = new Promise((resolve) => (this.#stop = () => resolve(undefined)));
+  readonly #stopping = Promise.withResolvers<undefined>();
 
   constructor(host: SnapshotsHost, taker: SnapshotTaker) {
     this.#host = host;
@@ -34,7 +33,7 @@ export class SnapshotInstaller {
     this.#isStopped = true;
     // Abandon a restore in progress only if the state machine is not persistent. The files of a persistent one may be
     // closed after the node stops, so its restore must finish first.
-    if (this.#host.machine.appliedIndex === undefined) this.#stop();
+    if (this.#host.machine.appliedIndex === undefined) this.#stopping.resolve(undefined);
   }
 
   /** Loads the snapshot that the storage now holds. The caller must have the write lock. */
@@ -53,7 +52,7 @@ export class SnapshotInstaller {
         applier.appliedIndex < meta.index ||
         (applier.appliedIndex === meta.index && (this.reload.index > 0 || this.isInconsistent));
       // Race against shutdown, so that a hung `restore` cannot prevent the node from stopping.
-      const stored = isNewer ? await Promise.race([this.#restore(), this.#stopping]) : undefined;
+      const stored = isNewer ? await Promise.race([this.#restore(), this.#stopping.promise]) : undefined;
       if (isNewer && !rethrows && !this.#isStopped) await this.#host.rehearse?.();
       if (this.#isStopped) return false;
       this.#taker.installed(meta, stored);
