@@ -1,6 +1,5 @@
 import type { LogIndex } from '@raft/core';
-import { SortedPages } from '@raft/core/internal';
-import { idKey } from './id-key.js';
+import { idKey, IdPages } from './id-pages.js';
 
 /** What a grant or renewal says about a lease. The times are as of that command, on the client's monotonic clock. */
 export interface Label {
@@ -11,8 +10,7 @@ export interface Label {
 }
 
 interface LabelRecord {
-  /** The {@link idKey} of the lease. */
-  readonly key: string;
+  readonly id: LogIndex;
   /** The latest label. It is replaced with the record, because snapshots share both. */
   readonly label: Label;
   /** Whether every replica has the same label. Only then may a snapshot store it, because checks hash snapshots. */
@@ -26,7 +24,7 @@ interface LabelRecord {
   readonly isStandby?: boolean | undefined;
 }
 
-export type LabelRecords = SortedPages<LabelRecord>;
+export type LabelRecords = IdPages<LabelRecord>;
 
 export const unlabeled: Label = { owner: '', ageMs: 0, heldMs: undefined };
 const unknown = { label: unlabeled, isReplicated: false, owner: '' };
@@ -40,7 +38,7 @@ const unknown = { label: unlabeled, isReplicated: false, owner: '' };
  * the grant, which is too low after a replay; the age that the client reported in a renewal; and the ticks since then.
  */
 export class LeaseLabels {
-  #records: LabelRecords = new SortedPages();
+  #records: LabelRecords = new IdPages();
   #now: () => number = () => 0;
   #restoredAt = 0;
   #tickedAt = 0;
@@ -55,9 +53,9 @@ export class LeaseLabels {
   /** Records the label of a grant, or of a renewal. */
   set(id: LogIndex, label: Label, isReplicated: boolean, isGrant: boolean): void {
     const now = this.#now();
-    const before: LabelRecord = isGrant ? { ...unknown, key: idKey(id), grantedAt: now, heldAt: now } : this.#get(id);
+    const before: LabelRecord = isGrant ? { ...unknown, id, grantedAt: now, heldAt: now } : this.#get(id);
     this.#records.add({
-      key: before.key,
+      id,
       label,
       isReplicated,
       isStandby: before.isStandby,
@@ -111,7 +109,7 @@ export class LeaseLabels {
 
   /** Returns a copy-on-write view. */
   view(): LabelRecords {
-    return new SortedPages(this.#records);
+    return new IdPages(this.#records);
   }
 
   replaceWith(records: LabelRecords): void {
@@ -121,8 +119,7 @@ export class LeaseLabels {
   }
 
   #get(id: LogIndex): LabelRecord {
-    const key = idKey(id);
-    return this.#records.get(key) ?? { ...unknown, key };
+    return this.#records.get(idKey(id)) ?? { ...unknown, id };
   }
 
   #grantedAt({ grantedAt, label }: LabelRecord): number {

@@ -1,13 +1,11 @@
 import type { LogIndex } from '@raft/core';
 import { SortedPages } from '@raft/core/internal';
 import type { Handle } from './arena/record.js';
-import { idKey } from './id-key.js';
+import { idKey, IdPages } from './id-pages.js';
 
 export interface Lease {
   /** The log index of the grant. */
   readonly id: LogIndex;
-  /** The {@link idKey} of `id`. */
-  readonly key: string;
   /** The name of the lock that the lease holds or waits for, as a binary string; empty if there is none. */
   readonly lock: string;
   /** The most leases that may hold the lock while this one does. */
@@ -38,7 +36,7 @@ export interface RecoveryState {
 }
 
 export interface LeasesView extends Readonly<RecoveryState> {
-  readonly byId: SortedPages<Lease>;
+  readonly byId: IdPages<Lease>;
 }
 
 /** Heap bytes of each object and its page slots. A lease includes its record in `LeaseLabels`, with a typical owner. */
@@ -54,7 +52,7 @@ const attachmentBytes = 96;
 export class LeaseTable implements RecoveryState {
   recoveredIndex: LogIndex = 0;
   longestLockTtlMs = 0;
-  readonly #byId = new SortedPages<Lease>();
+  readonly #byId = new IdPages<Lease>();
   /** All lock queues, by a queue's prefix and a lease's key. Ids are log indexes, so each queue is in the order of arrival. */
   readonly #queues = new SortedPages<{ readonly key: string; readonly lease: Lease }>();
   /** Sorted by the lease's key, followed by the attached key. */
@@ -109,13 +107,13 @@ export class LeaseTable implements RecoveryState {
 
   /** Adds a lease. Unless `lock` is empty, the lease joins the end of that lock's queue. */
   add(id: LogIndex, lock: string, permits: number): Lease {
-    const lease = { id, key: idKey(id), lock, permits, isAdmitted: false, keys: 0 };
+    const lease = { id, lock, permits, isAdmitted: false, keys: 0 };
     if (this.#byId.add(lease)) this.#counts.leases++;
     this.#nameBytes += lock.length;
     if (lock === '') return lease;
-    const queue = this.#locks.get(lock) ?? { key: lock, prefix: lease.key, length: 0 };
+    const queue = this.#locks.get(lock) ?? { key: lock, prefix: idKey(id), length: 0 };
     if (queue.length === 0 && this.#locks.add(queue)) this.#counts.locks++;
-    this.#queues.add({ key: queue.prefix + lease.key, lease });
+    this.#queues.add({ key: queue.prefix + idKey(id), lease });
     this.#queueChanged(queue, 1);
     return lease;
   }
@@ -125,12 +123,12 @@ export class LeaseTable implements RecoveryState {
    * its lock as a result.
    */
   delete(lease: Lease): Lease[] {
-    const { key, lock } = lease;
-    if (this.#byId.delete(key)) this.#counts.leases--;
+    const { id, lock } = lease;
+    if (this.#byId.delete(idKey(id))) this.#counts.leases--;
     this.#nameBytes -= lock.length;
     if (lock === '') return [];
     const queue = this.#locks.get(lock)!;
-    this.#queues.delete(queue.prefix + key);
+    this.#queues.delete(queue.prefix + idKey(id));
     if (lease.isAdmitted) this.#admitted--;
     return this.#queueChanged(queue, -1).filter((next) => this.holds(next));
   }
@@ -174,20 +172,20 @@ export class LeaseTable implements RecoveryState {
   }
 
   /** Returns the handles of the attached keys in key order, including those with a tombstone. */
-  handlesOf({ key, keys }: Lease): Int32Array {
+  handlesOf({ id, keys }: Lease): Int32Array {
     const handles = new Int32Array(keys);
-    const attachments = this.#attachments.range(key, undefined);
-    for (let at = 0; at < keys; at++) handles[at] = attachments.next().value.handle;
+    let length = 0;
+    for (const page of this.#attachments.pagesFrom(idKey(id))) {
+      for (let at = 0; at < page.length && length < keys; at++) handles[length++] = page[at]!.handle;
+      if (length === keys) break;
+    }
     return handles;
   }
 
   /** Returns a copy-on-write view. */
   view(): LeasesView {
-    return {
-      byId: new SortedPages(this.#byId),
-      recoveredIndex: this.recoveredIndex,
-      longestLockTtlMs: this.longestLockTtlMs,
-    };
+    const { recoveredIndex, longestLockTtlMs } = this;
+    return { byId: new IdPages(this.#byId), recoveredIndex, longestLockTtlMs };
   }
 
   get #isBlocked(): boolean {

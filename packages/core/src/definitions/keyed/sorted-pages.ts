@@ -1,7 +1,7 @@
 const MAX_PAGE_ITEMS = 256;
 
-/** A string is its own key. Only a subclass can tell the key of a number. */
-type Keyed = string | number | { readonly key: string };
+/** A string is its own key. Only a subclass can tell the key of a number, or of an item with an id. */
+type Keyed = string | number | { readonly key: string } | { readonly id: number };
 
 const keyOf = (item: Keyed): string => (typeof item === 'string' ? item : (item as { key: string }).key);
 
@@ -124,6 +124,13 @@ export class SortedPages<Item extends Keyed> {
   /** The items from `low` up to, but not including, `high`. They must not change meanwhile. */
   range(low: string, high: string | undefined, reverse: boolean = false): Generator<Item> {
     return this.walk(low, high, reverse, itemAt);
+  }
+
+  /** The items from `low` on, a page at a time, which is several times faster than `range`. */
+  *pagesFrom(low: string): Generator<readonly Item[]> {
+    const { page, items, at } = this.locate(low);
+    yield this.slice(items, at, items.length);
+    for (let next = page + 1; next < this.#pages.length; next++) yield itemsOf(this.#pages[next]!);
   }
 
   /** Like `range`, but yields the results of `read`. */
