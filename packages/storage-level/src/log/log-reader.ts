@@ -1,6 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
-import { EntryType, StorageError } from '@raft/core';
-import type { Entry, LogIndex, Term, TermRun } from '@raft/core';
+import { EntryType } from '@raft/core';
+import type { Entry, LogIndex, StorageError, Term, TermRun } from '@raft/core';
 import { checkNotCompacted } from '@raft/core/internal';
 import { corrupt } from '../errors.js';
 import type { Group } from './group.js';
