@@ -76,7 +76,6 @@ export const jobs = {
       'packages/embedded/test/healing-clients.slow.test.ts',
       'packages/embedded/test/thread.slow.test.ts',
       'packages/storage-file/test/lock.slow.test.ts',
-      'tests/cluster/clients/values.slow.test.ts',
       'tests/cluster/disks/cloned-machine.slow.test.ts',
     ],
   },

@@ -4,7 +4,7 @@ import { encodeCompareAndSet, encodeSet, KvStateMachine } from '@raft/kv';
 import type { KvResult } from '@raft/kv';
 import { memoryStorage } from '@raft/storage-memory';
 import { beforeAll, expect, test, vi } from 'vitest';
-import { isLong } from '../../support/tier.js';
+import { isExhaustive } from '../../support/tier.js';
 import { until } from '../../support/until.js';
 import { Cluster } from '../support/cluster.js';
 import { clusterId, grpc, memory, tcp } from '../support/networks.js';
@@ -16,11 +16,11 @@ skipStalls();
 // Tests the largest session table that the defaults allow: the maximum number of sessions and of stored result bytes.
 // One node builds it once, and its snapshot is then transferred over each transport and storage backend.
 
-// The long tier uses more and smaller results, and tests every combination of transport and storage backend. Otherwise,
-// each transport and each backend is tested once.
+// An exhaustive run uses more and smaller results, and tests every combination of transport and storage backend.
+// Otherwise, each transport and each backend is tested once.
 
 const sessions = 10_000;
-const results = isLong ? 25 : 5;
+const results = isExhaustive ? 25 : 5;
 const limitBytes = 32 * 1024 * 1024;
 
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -117,7 +117,7 @@ async function check(cluster: Cluster): Promise<void> {
 const networks = [memory, tcp, grpc];
 const places = [memoryStores, fileStores, levelStores];
 const pairs = networks.flatMap((network, n) =>
-  places.filter((_, at) => isLong || at === n).map((stores) => ({ network, stores })),
+  places.filter((_, at) => isExhaustive || at === n).map((stores) => ({ network, stores })),
 );
 
 test.each(pairs)(

@@ -6,7 +6,7 @@ import { connect, nodeService } from '@raft/service';
 import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import { expect, it, onTestFinished } from 'vitest';
+import { it } from 'vitest';
 import { bank } from '../../../packages/service/test/support.js';
 import { root } from '../../repo/files.js';
 import { freeBasePort } from '../../support/ports.js';
@@ -16,12 +16,12 @@ skipStalls();
 
 const program = join(root, 'apps/client/dist/main.js');
 
-it.each([
+it.concurrent.for([
   ['tcp', tcpTransport, tcpConnector],
   ['grpc', grpcTransport, grpcConnector],
 ] as const)(
   'raft-client operates a cluster with a custom state machine over %s',
-  async (name, transport, connector) => {
+  async ([name, transport, connector], { expect, onTestFinished }) => {
     const base = await freeBasePort();
     const addressOf = (id: string): string => `127.0.0.1:${base + Number(id)}`;
     const bootstrap = { 1: addressOf('1'), 2: addressOf('2') };

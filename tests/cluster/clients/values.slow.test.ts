@@ -19,7 +19,6 @@ import { freeBasePort } from '../../support/ports.js';
 import { exactly, RandomValues } from '../../support/random-values.js';
 import type { Order } from '../../support/random-values.js';
 import { seed as firstSeed } from '../../support/seed.js';
-import { isLong } from '../../support/tier.js';
 
 interface Row {
   rank: unknown;
@@ -28,7 +27,7 @@ interface Row {
 type Item = { readonly key: string; readonly row: Row };
 type Call = [name: string, ...args: unknown[]];
 
-const count = Number(process.env['VALUE_SEEDS'] ?? (isLong ? 9 : 2));
+const count = Number(process.env['VALUE_SEEDS'] ?? 2);
 const seeds = Array.from({ length: count }, (_, at) => firstSeed + at);
 const keys = ['a', 'b', 'c', 'd'];
 const patient = { timeoutMs: 60_000 };

@@ -1,10 +1,10 @@
 import { StorageError } from '@raft/core';
 import type { Storage } from '@raft/core';
 import { memoryStorage } from '@raft/storage-memory';
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { runClient } from '../../../apps/client/src/cli.js';
 import { startServer } from '../../../apps/server/src/node/compose.js';
-import type { RunningServer } from '../../../apps/server/src/node/compose.js';
 import { readFlags } from '../../../apps/server/src/flags/flags.js';
 import { program, readOptions } from '../../../apps/server/src/node/options.js';
 import { freeBasePort } from '../../support/ports.js';
@@ -18,13 +18,6 @@ import { until } from '../../support/until.js';
 // would be left to report the error.
 skipStalls();
 
-let servers: RunningServer[] = [];
-
-afterEach(async () => {
-  await Promise.all(servers.map(async (server) => server.close()));
-  servers = [];
-});
-
 /** Returns a storage backend that rejects entries while `isFull` is set. */
 function limited(disk: { isFull: boolean }): Storage {
   const storage = memoryStorage();
@@ -36,11 +29,11 @@ function limited(disk: { isFull: boolean }): Storage {
   return storage;
 }
 
-async function start(transport: string, size: number, disk: { isFull: boolean }): Promise<string> {
+async function start(context: TestContext, transport: string, size: number, disk: { isFull: boolean }) {
   const basePort = await freeBasePort();
   const addresses = Array.from({ length: size }, (_, at) => `127.0.0.1:${basePort + at}`);
   const peers = addresses.map((address, at) => `${at + 1}=${address}`).join(',');
-  servers = await Promise.all(
+  const servers = await Promise.all(
     addresses.map(async (_, at) => {
       const args = ['--id', String(at + 1), '--peers', peers, '--transport', transport, '--storage', 'inmemory'];
       const given = await readFlags(program, args, {}, '0');
@@ -50,8 +43,9 @@ async function start(transport: string, size: number, disk: { isFull: boolean })
       return startServer({ ...options, storage, version: '0', logger: () => {}, onFatal: () => {} });
     }),
   );
+  context.onTestFinished(async () => void (await Promise.all(servers.map((server) => server.close()))));
   await until(() => servers.every((server) => server.status().leaderId !== undefined), 'all know a leader');
-  return addresses.join(',');
+  return { servers, peers: addresses.join(',') };
 }
 
 interface Outcome {
@@ -71,10 +65,11 @@ async function set(peers: string, transport: string, key: string): Promise<Outco
   return { code, error };
 }
 
-describe.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
-  test.each([1, 3])('reports that the disk is full: %i servers', async (size) => {
+describe.concurrent.each(['tcp', 'grpc'])('raft-client over %s', (transport) => {
+  test.for([1, 3])('reports that the disk is full: %i servers', async (size, context) => {
+    const { expect } = context;
     const disk = { isFull: false };
-    const peers = await start(transport, size, disk);
+    const { servers, peers } = await start(context, transport, size, disk);
     expect((await set(peers, transport, 'before')).code).toBe(0);
     disk.isFull = true;
     const met = await set(peers, transport, 'met');

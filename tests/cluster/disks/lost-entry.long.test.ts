@@ -4,7 +4,8 @@ import type { NodeId, NodeStatus, Storage } from '@raft/core';
 import { fileStorage } from '@raft/storage-file';
 import { levelStorage } from '@raft/storage-level';
 import { memoryStorage } from '@raft/storage-memory';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
 import { Caller } from '../support/caller.js';
@@ -22,21 +23,16 @@ skipStalls();
 const key = new TextEncoder().encode('x');
 const value = 'a value that appears verbatim in the files';
 
-let folder: string;
-let cluster: Cluster | undefined;
-
-beforeEach(() => void (folder = temporaryDirectory()));
-
-afterEach(async () => {
+async function acknowledgeX(
+  context: TestContext,
+  open: (directory: string) => Storage,
+  end: 'stopped' | 'killed' = 'stopped',
+) {
+  const folder = temporaryDirectory(context);
+  const directoryOf = (id: NodeId): string => join(folder, id);
+  const made = new Cluster(memory(), { storage: (id) => open(directoryOf(id)), close: async () => {} });
   // These tests expect nodes to fail on corrupt data, so ignore the errors that `close` reports.
-  await cluster?.close().catch(() => undefined);
-});
-
-const directoryOf = (id: NodeId): string => join(folder, id);
-
-async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | 'killed' = 'stopped'): Promise<Cluster> {
-  const made = new Cluster(memory(), { storage, close: async () => {} });
-  cluster = made;
+  context.onTestFinished(() => made.close().catch(() => undefined));
   await made.start();
   await made.leader();
   // Write through whichever node is leader, because a busy machine can cause an election at any time.
@@ -62,7 +58,7 @@ async function acknowledgeX(storage: (id: NodeId) => Storage, end: 'stopped' | '
     await rename(directoryOf('2 killed'), directoryOf('2'));
   }
   made.heal();
-  return made;
+  return { made, directoryOf };
 }
 
 /** Flips a bit in every copy of X's value, and returns the number of copies. */
@@ -87,16 +83,16 @@ async function leadsWithX(made: Cluster): Promise<void> {
   expect(answer.type === 'get' && new TextDecoder().decode(answer.found?.value)).toBe(value);
 }
 
-const durable: [string, (id: NodeId) => Storage][] = [
-  ['simplefile', (id) => fileStorage({ directory: directoryOf(id), segmentBytes: 128 * 1024 })],
-  ['level', (id) => levelStorage({ directory: directoryOf(id) })],
+const durable: [string, (directory: string) => Storage][] = [
+  ['simplefile', (directory) => fileStorage({ directory, segmentBytes: 128 * 1024 })],
+  ['level', (directory) => levelStorage({ directory })],
 ];
 
-describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
-  test.each(['stopped', 'killed'] as const)(
+describe.concurrent.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
+  test.for(['stopped', 'killed'] as const)(
     'a node that was %s and whose copy of X is corrupt does not start, and the node without X is not elected',
-    async (end) => {
-      const made = await acknowledgeX(storage, end);
+    async (end, context) => {
+      const { made, directoryOf } = await acknowledgeX(context, storage, end);
       expect(await corruptX(directoryOf('2'))).toBeGreaterThan(0);
       await expect(made.start('2')).rejects.toMatchObject({ code: 'RAFT_STORAGE_CORRUPT' });
       await made.start('3');
@@ -106,8 +102,8 @@ describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
     },
   );
 
-  test('a node whose directory was deleted does not help to elect the node without X', async () => {
-    const made = await acknowledgeX(storage);
+  test('a node whose directory was deleted does not help to elect the node without X', async (context) => {
+    const { made, directoryOf } = await acknowledgeX(context, storage);
     await rm(directoryOf('2'), { recursive: true });
     await made.start('2', '3');
     expect(await leaderOrNone(made, ['2', '3'])).toBeUndefined();
@@ -116,17 +112,13 @@ describe.each(durable)('loss of an acknowledged entry X (%s)', (_, storage) => {
   });
 });
 
-describe('loss of an acknowledged entry X (inmemory)', () => {
-  test('a restarted process does not help to elect the node without X, and does not vote with its old identity', async () => {
+describe.concurrent('loss of an acknowledged entry X (inmemory)', () => {
+  test('a restarted process does not help to elect the node without X, and does not vote with its old identity', async (context) => {
     // A memory storage stands for a running process. Deleting it from the map simulates a restart.
-    const processes = new Map<NodeId, Storage>();
-    const storage = (id: NodeId): Storage => {
-      const found = processes.get(id) ?? memoryStorage();
-      processes.set(id, found);
-      return found;
-    };
-    const made = await acknowledgeX(storage);
-    processes.delete('2');
+    const processes = new Map<string, Storage>();
+    const storage = (directory: string): Storage => processes.getOrInsertComputed(directory, () => memoryStorage());
+    const { made, directoryOf } = await acknowledgeX(context, storage);
+    processes.delete(directoryOf('2'));
     await made.start('2', '3');
     expect(await leaderOrNone(made, ['2', '3'])).toBeUndefined();
     await made.start('1');

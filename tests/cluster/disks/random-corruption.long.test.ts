@@ -10,7 +10,7 @@ import { inspectLevelStorage, levelStorage } from '@raft/storage-level';
 import { afterEach, beforeEach, describe, test } from 'vitest';
 import { memoryDirectory } from '../../support/memory-directory.js';
 import { seed } from '../../support/seed.js';
-import { isLong, sweepStep } from '../../support/tier.js';
+import { isExhaustive } from '../../support/tier.js';
 import { until } from '../../support/until.js';
 import { leaderOrNone } from '../support/campaigns.js';
 import { Cluster } from '../support/cluster.js';
@@ -26,8 +26,8 @@ skipStalls();
 // when only the lagging node is, in which case no node may become leader without all the writes. A directory that was
 // rejected is repaired or recreated, and then has to pass the same checks.
 
-/** The number of cases for each kind of corruption. */
-const each = isLong ? 150 / sweepStep : 3;
+/** The number of cases for each kind of corruption. Two cover both modes. */
+const each = isExhaustive ? 150 : 2;
 
 const endings = ['clean stop', 'killed'] as const;
 
@@ -206,8 +206,8 @@ async function runCase(
   name: string,
 ): Promise<void> {
   const { expected, whole, lagging } = origin;
-  const ending = endings[number % 2]!;
-  const mode = modes[(number >> 1) % 2]!;
+  const mode = modes[number % 2]!;
+  const ending = endings[(number + (number >> 1)) % 2]!;
   const [corrupted, other] = random() < 0.5 ? whole : ([whole[1], whole[0]] as const);
   rmSync(join(folder, 'data'), { recursive: true });
   for (const id of [corrupted, other, lagging]) {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, test } from 'vitest';
 import { root } from '../../repo/files.js';
 
 const execute = promisify(execFile);
@@ -52,7 +52,9 @@ const last = (output: string, word: string): number =>
       ?.split(' ')[1] ?? 0,
   );
 
-test('after a kill at any state machine write, the next process has applied every acknowledged command exactly once', async () => {
+test.concurrent('after a kill at any state machine write, the next process has applied every acknowledged command exactly once', async ({
+  expect,
+}) => {
   const directory = join(folder, 'applying');
   await mkdir(directory);
   let acknowledged = 0;
@@ -76,7 +78,9 @@ test('after a kill at any state machine write, the next process has applied ever
   expect(acknowledged).toBeGreaterThan(30);
 });
 
-test('after a kill at any write while installing a snapshot, the next process has the complete state', async () => {
+test.concurrent('after a kill at any write while installing a snapshot, the next process has the complete state', async ({
+  expect,
+}) => {
   const directory = join(folder, 'installing');
   await mkdir(directory);
   const learners: string[] = [];

@@ -19,9 +19,13 @@ import { memoryStorage } from '@raft/storage-memory';
 import { grpcConnector, grpcTransport } from '@raft/transport-grpc';
 import { memoryNetwork } from '@raft/transport-memory';
 import { tcpConnector, tcpTransport } from '@raft/transport-tcp';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { TestContext } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
+import { skipStalls } from '../../support/stall-free-clock.js';
+
+skipStalls();
 
 type Failing = () => never;
 type TestNode = RaftNode<Uint8Array, undefined, undefined, number>;
@@ -29,13 +33,15 @@ type TestNode = RaftNode<Uint8Array, undefined, undefined, number>;
 const bytes = new Uint8Array(1);
 const identity = { clusterId: 'raft', nodeId: '1', groupId: '' };
 
-const failures: Record<string, () => unknown> = {
-  throws() {
-    throw new Error('bug in the application');
+const failures: Record<string, (message: string) => unknown> = {
+  throws(message) {
+    throw new Error(message);
   },
-  rejects: () => Promise.reject(new Error('bug in the application')),
-  'rejects in another realm': () => runInNewContext('Promise.reject(new Error("bug in the application"))'),
+  rejects: (message) => Promise.reject(new Error(message)),
+  'rejects in another realm': (message) => runInNewContext('Promise.reject(new Error(message))', { message }),
 };
+
+const failing = (how: string, message: string) => (() => failures[how]!(message)) as Failing;
 
 function machine(hooks: Partial<StateMachine<Uint8Array, undefined, undefined, number>> = {}) {
   return {
@@ -57,6 +63,9 @@ async function start(options: Partial<StartNodeOptions<Uint8Array, undefined, un
     storage: memoryStorage(),
     transport: memoryNetwork().transport({ nodeId: '1' }),
     stateMachine: machine(),
+    // A node with memory storage waits for two election timeouts before it forms a cluster.
+    heartbeatIntervalMs: 10,
+    electionTimeoutMs: { min: 50, max: 100 },
     logger,
     ...options,
   });
@@ -93,12 +102,20 @@ async function request(name: keyof typeof networks, options: object, signal?: Ab
   return channel.request(bytes, { timeoutMs: 10_000, signal }).catch((error: unknown) => error);
 }
 
-async function loseDirectory(make: typeof fileStorage | typeof levelStorage, options: object, onFailure?: Failing) {
-  const directory = temporaryDirectory();
+/** A running storage backend may create a file while its directory is being emptied. */
+const remove = (directory: string): Promise<void> => rm(directory, { recursive: true, maxRetries: 10 });
+
+async function loseDirectory(
+  context: TestContext,
+  make: typeof fileStorage | typeof levelStorage,
+  options: object,
+  onFailure?: Failing,
+) {
+  const directory = temporaryDirectory(context);
   const storage = make({ directory, logger, ...options });
   await storage.open(identity, onFailure);
-  onTestFinished(() => storage.close().catch(() => {}));
-  await rm(directory, { recursive: true });
+  context.onTestFinished(() => storage.close().catch(() => {}));
+  await remove(directory);
 }
 
 async function serviceRequest(options: object): Promise<void> {
@@ -153,13 +170,6 @@ const cases: Record<string, (fail: Failing) => Promise<unknown>> = {
     await using cluster = await joinCluster({ id: '1', directory: temporaryDirectory(), logger: fail });
     await cluster.kv.set('key', 'value');
   },
-  async onFatal(fail) {
-    const directory = temporaryDirectory();
-    const cluster = await joinCluster({ directory, logger, onFatal: fail });
-    onTestFinished(cluster.close);
-    await cluster.kv.set('key', 'value');
-    await rm(directory, { recursive: true });
-  },
 };
 for (const name of ['tcp', 'grpc'] as const) {
   cases[`onCall of ${name}`] = async (fail) => {
@@ -175,18 +185,48 @@ for (const name of ['tcp', 'grpc'] as const) {
   cases[`the logger of ${name}`] = async (fail) =>
     assert.equal(((await request(name, { isValidToken: fail, logger: fail })) as Uint8Array).length, 1);
 }
-for (const make of [fileStorage, levelStorage]) {
-  cases[`the logger of ${make.name}`] = (fail) => loseDirectory(make, { logger: fail });
-  cases[`onFailure of ${make.name}`] = (fail) => loseDirectory(make, {}, fail);
-}
 
 describe.for(Object.keys(cases))('%s', (name) => {
   it.for(Object.keys(failures))('is reported if it %s', async (how) => {
     const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
     onTestFinished(() => printed.mockRestore());
-    await cases[name]!(failures[how] as Failing);
+    await cases[name]!(failing(how, 'bug in the application'));
     await expect
       .poll(() => inspect(printed.mock.calls, { depth: 6 }))
       .toMatch(/bug in the application|must be synchronous/);
+  });
+});
+
+const lostDirectoryCases: Record<string, (fail: Failing, context: TestContext) => Promise<void>> = {
+  async onFatal(fail, context) {
+    const directory = temporaryDirectory(context);
+    const cluster = await joinCluster({ directory, logger, onFatal: fail });
+    context.onTestFinished(cluster.close);
+    await cluster.kv.set('key', 'value');
+    await remove(directory);
+  },
+};
+for (const make of [fileStorage, levelStorage]) {
+  lostDirectoryCases[`the logger of ${make.name}`] = (fail, context) => loseDirectory(context, make, { logger: fail });
+  lostDirectoryCases[`onFailure of ${make.name}`] = (fail, context) => loseDirectory(context, make, {}, fail);
+}
+
+// Each of these cases waits for the periodic check of its directory. They share the console, so each has its own message.
+vi.setConfig({ maxConcurrency: 15 });
+
+describe('after the data directory is deleted', () => {
+  const printed: unknown[] = [];
+  beforeAll(() => {
+    const spy = vi.spyOn(console, 'error').mockImplementation((...args) => void printed.push(args));
+    return () => spy.mockRestore();
+  });
+
+  const pairs = Object.keys(lostDirectoryCases).flatMap((name) =>
+    Object.keys(failures).map((how) => [name, how] as const),
+  );
+  it.concurrent.for(pairs)('%s is reported if it %s', async ([name, how], context) => {
+    const message = `bug in ${name} (${how})`;
+    await lostDirectoryCases[name]!(failing(how, message), context);
+    await context.expect.poll(() => inspect(printed, { depth: 6, maxArrayLength: null })).toContain(message);
   });
 });

@@ -24,7 +24,6 @@ interface World {
 
 /** Defines the tests that every combination of transport and storage backend must pass. */
 export function clusterSuite(name: string, { network, stores }: Parts): void {
-  skipStalls();
   // These tests mostly wait for elections, so run a few concurrently.
   vi.setConfig({ maxConcurrency: 3 });
 
@@ -40,6 +39,8 @@ export function clusterSuite(name: string, { network, stores }: Parts): void {
   }
 
   describe.concurrent(name, () => {
+    skipStalls();
+
     test.each([1, 3, 5])('%i nodes elect one leader and have the same state', (size) =>
       inCluster({ size }, async ({ cluster, caller }) => {
         await Promise.all(Array.from({ length: 50 }, (_, i) => caller.setSurely(`k${i}`, `v${i}`)));
