@@ -1,11 +1,12 @@
 // Follows "Restore a copy of a directory" in docs/operations/backups.md for each documented platform that has a directory.
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { defineStateMachine } from '@raft/core';
 import { joinCluster } from '@raft/embedded';
 import type { JoinOptions } from '@raft/embedded';
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { test } from 'vitest';
+import type { TestContext } from 'vitest';
+import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
 import { run } from '../support/programs.js';
 
@@ -17,49 +18,52 @@ const stateMachine = defineStateMachine({
 const limits = { timeoutMs: 60_000 };
 const clusterId = 'restored';
 
-let root: string;
-beforeEach(async () => {
-  const directory = (root = await mkdtemp(join(tmpdir(), 'raft-application-backup-')));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-});
+const joinWith = (options: Partial<JoinOptions>) => joinCluster({ ...options, stateMachine, logger() {} });
+type Instance = Awaited<ReturnType<typeof joinWith>>;
 
-async function start(name: string, options: Partial<JoinOptions>) {
-  const cluster = await joinCluster({ ...options, directory: join(root, name), stateMachine, logger() {} });
-  onTestFinished(() => cluster.close());
-  return cluster;
-}
-type Instance = Awaited<ReturnType<typeof start>>;
+function platform(context: TestContext) {
+  const { expect, onTestFinished } = context;
+  const root = temporaryDirectory(context);
 
-/** Writes to both state machines, stops the instances, and restores the directory `from` as `backup`. */
-async function backUpAndRestore(instances: readonly Instance[], from: string): Promise<string> {
-  const [first] = instances;
-  await Promise.all(instances.map(async ({ ready }) => ready(limits)));
-  await first!.kv.set('key', 'value', limits);
-  await first!.app.propose(['add'], limits);
-  await Promise.all(instances.map(async ({ close }) => close()));
-  const data = join(root, 'backup');
-  await cp(join(root, from), data, { recursive: true });
-  expect(await run('server', ['storage', 'verify', '--data', data])).toMatchObject({ code: 0 });
-  const recovered = await run('server', [
-    'storage',
-    'recover',
-    '--data',
-    data,
-    '--new-cluster-id',
-    clusterId,
-    '--apply',
-  ]);
-  expect(recovered).toMatchObject({ code: 0 });
-  return recovered.stdout;
-}
-
-/** Every instance must have the data, and accept writes. */
-async function expectRestored(instances: readonly Instance[]): Promise<void> {
-  for (const [at, { ready, kv, app }] of instances.entries()) {
-    await ready(limits);
-    expect(new TextDecoder().decode((await kv.get('key', limits))?.value)).toBe('value');
-    expect(await app.propose(['add'], limits)).toBe(at + 2);
+  async function start(name: string, options: Partial<JoinOptions>): Promise<Instance> {
+    const cluster = await joinWith({ ...options, directory: join(root, name) });
+    onTestFinished(() => cluster.close());
+    return cluster;
   }
+
+  /** Writes to both state machines, stops the instances, and restores the directory `from` as `backup`. */
+  async function backUpAndRestore(instances: readonly Instance[], from: string): Promise<string> {
+    const [first] = instances;
+    await Promise.all(instances.map(async ({ ready }) => ready(limits)));
+    await first!.kv.set('key', 'value', limits);
+    await first!.app.propose(['add'], limits);
+    await Promise.all(instances.map(async ({ close }) => close()));
+    const data = join(root, 'backup');
+    await cp(join(root, from), data, { recursive: true });
+    expect(await run('server', ['storage', 'verify', '--data', data])).toMatchObject({ code: 0 });
+    const recovered = await run('server', [
+      'storage',
+      'recover',
+      '--data',
+      data,
+      '--new-cluster-id',
+      clusterId,
+      '--apply',
+    ]);
+    expect(recovered).toMatchObject({ code: 0 });
+    return recovered.stdout;
+  }
+
+  /** Every instance must have the data, and accept writes. */
+  async function expectRestored(instances: readonly Instance[]): Promise<void> {
+    for (const [at, { ready, kv, app }] of instances.entries()) {
+      await ready(limits);
+      expect(new TextDecoder().decode((await kv.get('key', limits))?.value)).toBe('value');
+      expect(await app.propose(['add'], limits)).toBe(at + 2);
+    }
+  }
+
+  return { start, backUpAndRestore, expectRestored };
 }
 
 async function freeAddresses(): Promise<string[]> {
@@ -67,10 +71,12 @@ async function freeAddresses(): Promise<string[]> {
   return [0, 1, 2].map((at) => `127.0.0.1:${port + at}`);
 }
 
-test.each([
+test.concurrent.for<[string, object, number]>([
   ['a laptop', {}, 1],
   ['pm2 or node:cluster', { shared: true }, 2],
-])('%s', async (_, options, count) => {
+])('%s', async ([, options, count], context) => {
+  const { expect } = context;
+  const { start, backUpAndRestore, expectRestored } = platform(context);
   const startAll = (name: string, more = {}): Promise<Instance[]> =>
     Promise.all(Array.from({ length: count }, async () => start(name, { ...options, ...more })));
   expect(await backUpAndRestore(await startAll('data'), 'data')).toContain('option clusterId: "restored"');
@@ -81,10 +87,12 @@ test.each([
   await expectRestored(await startAll('backup', { clusterId }));
 });
 
-test.each([
+test.concurrent.for<[string, object]>([
   ['fixed machines with discover', {}],
   ['pm2 on several machines', { shared: true }],
-])('%s', async (_, options) => {
+])('%s', async ([, options], context) => {
+  const { expect } = context;
+  const { start, backUpAndRestore, expectRestored } = platform(context);
   const discover = await freeAddresses();
   const old = await Promise.all(
     discover.map(async (listen, at) => start(`old-${at}`, { ...options, discover, listen })),
@@ -98,7 +106,9 @@ test.each([
   await expect.poll(async () => (await restored.kv.members()).voters).toHaveLength(3);
 });
 
-test('fixed machines with peers', async () => {
+test.concurrent('fixed machines with peers', async (context) => {
+  const { expect } = context;
+  const { start, backUpAndRestore, expectRestored } = platform(context);
   const addresses = await freeAddresses();
   const peers = Object.fromEntries(addresses.map((address, at) => [at + 1, address]));
   const client = (...args: string[]) => run('client', [...args, '--transport', 'tcp', '--peers', addresses[0]!]);

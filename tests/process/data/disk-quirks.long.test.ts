@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { it, vi } from 'vitest';
 import { runPreloaded } from '../support/full-disk/harness.js';
 
 const works = /^works$/;
@@ -25,11 +25,14 @@ const cases: [quirk: string, subject: string, outcome: RegExp][] = [
   ['no sockets', 'shared', /shared requires Unix sockets/],
 ];
 
+// All cases with a hung disk wait at the same time.
+vi.setConfig({ maxConcurrency: 8 });
+
 // The timeout is shorter than the hang in quirks.c.
 it.concurrent.for(cases)(
   'works or names the problem: %s, %s',
   { timeout: 100_000 },
   async ([quirk, subject, outcome], context) => {
-    expect(await runPreloaded(context, 'quirks.c', 'quirks.mjs', [subject, quirk])).toMatch(outcome);
+    context.expect(await runPreloaded(context, 'quirks.c', 'quirks.mjs', [subject, quirk])).toMatch(outcome);
   },
 );

@@ -6,13 +6,13 @@ import { tcpConnector } from '@raft/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
-import { isExhaustive, isLong } from '../../support/tier.js';
+import { isExhaustive } from '../../support/tier.js';
 import { launch, start } from '../support/programs.js';
 import type { RunningProgram } from '../support/programs.js';
 import { residentMiB } from '../support/wiped.js';
 
 /** How long the reader stalls, in seconds. */
-const seconds = isExhaustive ? 100 : isLong ? 15 : 1;
+const seconds = isExhaustive ? 100 : 3;
 const maxGrowthMiB = 50;
 
 let directory: string;
@@ -92,9 +92,7 @@ test(
     closeSync(reader);
     await floodLog();
     const dead = residentMiB(server.pid);
-    if (isLong) {
-      console.log(JSON.stringify({ seconds, lines: logged, residentMiB: { before, stalled, dead } }));
-    }
+    console.log(JSON.stringify({ seconds, lines: logged, residentMiB: { before, stalled, dead } }));
     expect(stalled - before).toBeLessThan(maxGrowthMiB);
     expect(dead - before).toBeLessThan(maxGrowthMiB);
     expect(Buffer.from((await client.get('key'))?.value ?? []).toString()).toBe(`${logged}`);

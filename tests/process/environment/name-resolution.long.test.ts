@@ -1,5 +1,6 @@
-import { describe, expect, test } from 'vitest';
+import { describe, test } from 'vitest';
 import { built, runInOwnNetwork } from '../support/own-network.js';
+import { fileOf } from '../support/programs.js';
 
 /**
  * `serve` starts a name server. Its function returns the last byte of a loopback address, an error code such as
@@ -46,7 +47,7 @@ const files = {
 };
 const withMdns = { ...files, 'nsswitch.conf': 'hosts: files mdns4 [NOTFOUND=return] dns myhostname\n' };
 
-describe('discovery', () => {
+describe.concurrent('discovery', () => {
   test.for<[title: string, program: string, found: string, files?: typeof files]>([
     [
       'finds a name after three search domains if AAAA queries are dropped',
@@ -135,11 +136,13 @@ describe('discovery', () => {
       withMdns,
     ],
   ])('%s', async ([, program, found, config = files], context) => {
+    const { expect } = context;
     expect(await runInOwnNetwork(context, prelude + program, config)).toEqual({ stdout: `${found}\n`, stderr: '' });
   });
 });
 
-test('a connection resolves a name after three search domains if AAAA queries are dropped', async (context) => {
+test.concurrent('a connection resolves a name after three search domains if AAAA queries are dropped', async (context) => {
+  const { expect } = context;
   const program = `
     await serve(withoutAAAA(only('app.test')));
     useSystem(() => new Promise(() => {}));
@@ -147,7 +150,46 @@ test('a connection resolves a name after three search domains if AAAA queries ar
   expect(await runInOwnNetwork(context, prelude + program, files)).toEqual({ stdout: '127.0.0.9\n', stderr: '' });
 });
 
-describe.for(['tcp', 'grpc'])('a %s transport on a name that resolves to loopback', (kind) => {
+test.concurrent('resolves names from the hosts file and search domains while other lookups block the system resolver', async (context) => {
+  const { expect } = context;
+  // The name server resolves near.example, ignores queries for "dead" names, and returns NXDOMAIN for the rest.
+  const program = `
+    import { createSocket } from 'node:dgram';
+    import { once } from 'node:events';
+    import { promisify } from 'node:util';
+    import { lookupHost } from ${built('net', 'internal')};
+    const server = createSocket('udp4', (query, { port, address }) => {
+      if (query.includes('dead')) return;
+      const end = query.indexOf(0, 12) + 5;
+      const isKnown = query.includes('near\\x07example') && query[end - 3] === 1;
+      const head = [query[0], query[1], 0x81, isKnown ? 0x80 : 0x83, 0, 1, 0, Number(isKnown), 0, 0, 0, 0];
+      const record = isKnown ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 1, 0, 4, 127, 0, 0, 9] : [];
+      server.send(Buffer.from([...head, ...query.subarray(12, end), ...record]), port, address);
+    });
+    await once(server.bind(53, '127.0.0.1'), 'listening');
+    const find = (name) => promisify(lookupHost)(name, {});
+    const dead = ['dead-1.test', 'dead-2.test', 'dead-3.test'].map(find);
+    console.log(String(await Promise.race([Promise.all(['listed.test', 'near'].map(find)), ...dead])));
+    // A normal exit would wait for the blocked lookup threads.
+    process.kill(process.pid, 'SIGKILL');`;
+  expect(await runInOwnNetwork(context, program)).toEqual({ stdout: '127.0.0.8,127.0.0.9\n', stderr: '' });
+});
+
+test.concurrent('raft-client exits without waiting for a name server that does not respond', async (context) => {
+  const { expect } = context;
+  const client = fileOf('client');
+  const source = `
+    import { spawnSync } from 'node:child_process';
+    import { createSocket } from 'node:dgram';
+    import { once } from 'node:events';
+    await once(createSocket('udp4').bind(53, '127.0.0.1').unref(), 'listening');
+    const args = [${JSON.stringify(client)}, 'get', 'k', '--peers', 'dead.test.:1', '--transport', 'tcp', '--timeout', '300'];
+    const { status, stderr } = spawnSync(process.execPath, args, { env: {}, timeout: 60_000, killSignal: 'SIGKILL' });
+    console.log(status, String(stderr));`;
+  expect((await runInOwnNetwork(context, source)).stdout).toMatch(/^1 raft-client: .*dead\.test/);
+});
+
+describe.concurrent.for(['tcp', 'grpc'])('a %s transport on a name that resolves to loopback', (kind) => {
   const hosts = '127.0.0.1 localhost\n127.0.1.1 a\n127.0.0.2 near\n10.9.0.2 b\n';
   /** Each node has its own port. The clock runs ten times faster than real time. */
   const program = `
@@ -194,6 +236,7 @@ describe.for(['tcp', 'grpc'])('a %s transport on a name that resolves to loopbac
     }`;
 
   test('also listens toward remote peers only if the membership has that name, and otherwise warns', async (context) => {
+    const { expect } = context;
     const cause = 'a resolves to the loopback address 127.0.1.1 on this machine, so';
     const { stdout, stderr } = await runInOwnNetwork(context, program, { hosts });
     expect(stderr).toBe('');

@@ -49,7 +49,7 @@ function promptOn(context: TestContext): RunningProgram {
 }
 
 describe('control characters', () => {
-  it.each([
+  it.concurrent.for([
     ['a listing', 'client', ['list', '--prefix', 'k']],
     ['a JSON listing', 'client', ['list', '--prefix', 'k', '--output', 'json']],
     ['a node ID in an error', 'client', ['snapshot', controls]],
@@ -57,7 +57,7 @@ describe('control characters', () => {
     ['a path in a JSON error', 'server', ['storage', 'verify', '--data', controls, '--output', 'json']],
     ['a path in a result', 'server', ['certs', '--out', controls, '--peers', '1=localhost:1']],
     ['a flag value in an error', 'cluster', ['--nodes', controls]],
-  ] as const)('are escaped in %s of raft-%s', async (_, program, args) => {
+  ] as const)('are escaped in %s of raft-%s', async ([, program, args], { expect }) => {
     const { stdout, stderr } = await run(program, args, { env: program === 'client' ? env : {}, cwd: directory });
     expect(stdout + stderr).toContain(escaped);
     expect(stdout + stderr).not.toMatch(rawControl);
@@ -89,7 +89,7 @@ describe('control characters', () => {
 });
 
 describe('text that is not UTF-8', () => {
-  it.each([
+  it.concurrent.for([
     ['a key', 'raft-client set caf$e 1', /argument "caf\ufffd" is not valid UTF-8.*--encoding base64/],
     ['a value', 'raft-client set key --value=$e', /not valid UTF-8.*--encoding base64/],
     ['a key that looks like its value', 'raft-client set $e \ufffd', /not valid UTF-8/],
@@ -97,7 +97,7 @@ describe('text that is not UTF-8', () => {
     ['an argument for a locked command', 'raft-client lock job -- echo $e', /not valid UTF-8.*in a script/],
     ['a directory', 'raft-server certs --peers 1=localhost:1 --out $e', /not valid UTF-8/],
     ['a variable', 'RAFT_CLUSTER_DATA=$e raft-cluster stop', /: RAFT_CLUSTER_DATA is not valid UTF-8/],
-  ])('is rejected in %s', async (_, line, message) => {
+  ] as const)('is rejected in %s', async ([, line, message], { expect }) => {
     expect(await shell(line)).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(message) });
   });
 
