@@ -3,8 +3,11 @@ import type { JoinOptions } from '@raft/embedded';
 import { it } from 'vitest';
 import { temporaryDirectory } from '../../../../tests/support/cleanup.js';
 import { freeBasePort } from '../../../../tests/support/ports.js';
+import { isExhaustive } from '../../../../tests/support/tier.js';
 
-it.concurrent.for<JoinOptions>([{}, { thread: true }, { shared: true }, { shared: true, thread: true }])(
+const modes: JoinOptions[] = [{}, { shared: true, thread: true }, { thread: true }, { shared: true }];
+
+it.concurrent.for(isExhaustive ? modes : modes.slice(0, 2))(
   'with %j, the last voter cannot leave until the remaining member has returned',
   async (mode, context) => {
     const { expect, onTestFinished } = context;
@@ -13,13 +16,15 @@ it.concurrent.for<JoinOptions>([{}, { thread: true }, { shared: true }, { shared
     const errors: unknown[] = [];
     const logger: JoinOptions['logger'] = (level, _, fields) =>
       void (level === 'error' && errors.push(fields?.['event']));
-    const common = { ...mode, discover, voters: 1, logger };
+    const common = { discover, voters: 1, logger };
     const voter = {
+      ...mode,
       discover: [discover[0]!],
       listen: discover[0],
       directory: temporaryDirectory(context),
       bootstrapExpect: 1,
     };
+    // The learner has to return within the 10 s that the voter waits, so it does not start a thread.
     const learner = { listen: discover[1], directory: temporaryDirectory(context), bootstrapExpect: 0 };
     async function start(options: JoinOptions): ReturnType<typeof joinCluster> {
       const cluster = await joinCluster({ ...common, ...options });
