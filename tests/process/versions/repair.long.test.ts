@@ -1,15 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { freeBasePort } from '../../support/ports.js';
-import { shareOf, swept } from '../../support/tier.js';
+import { shareOf } from '../../support/tier.js';
 import { ServerCluster } from '../support/cluster.js';
 import { repairUnderWrites, startFeeCluster } from '../support/fee-cluster.js';
 import type { FeeMode } from '../support/fee-cluster.js';
 import { run } from '../support/programs.js';
 import { waitForCheck } from '../support/repair.js';
-
-// The tests mostly wait for the first automatic check.
-vi.setConfig({ maxConcurrency: 11 });
 
 /** The first automatic check is due at most 15 seconds after the first write. */
 const afterFirstCheckMs = 17_000;
@@ -34,25 +32,35 @@ const modes: [string, Omit<FeeMode, 'machine'>][] = [
 ];
 const names = modes.map(([name]) => name);
 
+const cases: [string, (mode: Omit<FeeMode, 'machine'>, context: TestContext) => Promise<void>][] = [
+  [
+    'detects and repairs a difference in defineStateMachine under writes',
+    (mode, context) => repairUnderWrites({ ...mode, machine: 'defineStateMachine' }, context),
+  ],
+  [
+    'checks the store by default',
+    async (mode, context) => {
+      const { addresses } = await startFeeCluster({ ...mode, machine: 'store' }, context);
+      await waitForCheck(addresses, []);
+    },
+  ],
+  [
+    'detects and repairs a difference in defineObjects under writes',
+    (mode, context) => repairUnderWrites({ ...mode, machine: 'defineObjects' }, context),
+  ],
+  [
+    'does not check with autoCheck: false',
+    async (mode, context) => {
+      const { addresses } = await startFeeCluster({ ...mode, machine: 'store', autoCheck: false }, context);
+      await expectNoCheck(addresses);
+    },
+  ],
+];
+
+// The tests mostly wait for the first automatic check.
 describe.concurrent.each(modes)('joinCluster (%s)', (name, mode) => {
-  test.for(shareOf(name, names, ['defineStateMachine', 'defineObjects']))(
-    'detects and repairs a difference in %s under writes',
-    (machine, context) => repairUnderWrites({ ...mode, machine }, context),
-  );
+  test.for(shareOf(name, names, cases))('%s', ([, check], context) => check(mode, context));
 });
-
-test.concurrent.for(swept(modes))('joinCluster (%s) checks the store by default', async ([, mode], context) => {
-  const { addresses } = await startFeeCluster({ ...mode, machine: 'store' }, context);
-  await waitForCheck(addresses, []);
-});
-
-test.concurrent.for(swept(modes.toReversed()))(
-  'joinCluster (%s) does not check with autoCheck: false',
-  async ([, mode], context) => {
-    const { addresses } = await startFeeCluster({ ...mode, machine: 'store', autoCheck: false }, context);
-    await expectNoCheck(addresses);
-  },
-);
 
 test.concurrent.for([true, false])(
   'raft-server checks unless --auto-check=false (default: %s)',
