@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../support/cleanup.js';
 import { freeBasePort } from '../../support/ports.js';
 import { previousCommandVersion, previousRelease } from '../../support/releases.js';
 import { isExhaustive, shareOf } from '../../support/tier.js';
-import { modes } from '../../../packages/embedded/test/contract/modes.js';
+import { previous } from '../../../packages/embedded/test/contract/modes.js';
 
 const patiently = { timeoutMs: 30_000 };
 const indexes = [0, 1, 2];
@@ -46,22 +46,27 @@ async function platform(context: TestContext, common: JoinOptions = {}) {
   return { root, start, stopAll, newHistories };
 }
 
-// A client has no directory, and these cases bring their own state machine.
-const applicable = modes({ alone: 'shared, thread', mixed: 'plain' })
-  .filter(({ isClient, hasRows }) => !isClient && !hasRows)
-  .map((mode) =>
-    // Every scenario runs next to the previous release, and starting a thread costs more than the rest of a deploy.
-    mode.isMixed && !isExhaustive ? { ...mode, thread: false, name: `shared, next to ${previousRelease}` } : mode,
-  );
-const unmixed = applicable.filter(({ isMixed }) => !isMixed);
+const unmixed = [
+  { name: 'plain', shared: false, thread: false, other: current },
+  { name: 'thread', shared: false, thread: true, other: current },
+  { name: 'shared', shared: true, thread: false, other: current },
+  { name: 'shared, thread', shared: true, thread: true, other: current },
+];
+// Every scenario runs next to the previous release, and starting a thread costs more than the rest of a deploy.
+const mixed = previous && {
+  name: `shared, next to ${previousRelease}`,
+  shared: true,
+  thread: isExhaustive,
+  other: previous,
+};
 const scenarios = ['restart', 'permanent', 'memory'] as const;
 
 // The cases mostly wait, but all their instances share one event loop, and must respond to probes within a second.
 vi.setConfig({ maxConcurrency: 4 });
 
-describe.concurrent.each(applicable)('$name', (mode) => {
+describe.concurrent.each(mixed ? [...unmixed, mixed] : unmixed)('$name', (mode) => {
   const { shared, thread, other } = mode;
-  const share = mode.isMixed ? scenarios : shareOf(mode, unmixed, scenarios);
+  const share = mode === mixed ? scenarios : shareOf(mode, unmixed, scenarios);
   // The deploys return to the previous release, which needs the pin of the release notes.
   const pin = other === current ? {} : { commandVersion: previousCommandVersion };
 
