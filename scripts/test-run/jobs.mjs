@@ -3,7 +3,7 @@ import { matchesGlob } from 'node:path/posix';
 /**
  * @typedef {object} Job
  * @property {boolean} isSerial Runs one file at a time, because its tests have real timeouts.
- * @property {string[]} folders Where its `*.long.test.ts` files are. The first job that matches a file takes it.
+ * @property {string[]} long Selects among the `*.long.test.ts` files. The first job that matches a file takes it.
  * @property {string[]} larger The files of the gate that it runs again, at a larger size or in more modes.
  */
 
@@ -15,7 +15,12 @@ export const jobs = {
   // Virtual time, models and injected disk faults. The results do not depend on the machine's speed.
   deterministic: {
     isSerial: false,
-    folders: ['packages/{core,kv,storage-*,testkit}', 'tests/{explore,fuzz,simulate}'],
+    long: [
+      'packages/{core,kv}/**',
+      'packages/storage-*/test/!(saturated-pool).long.test.ts',
+      'packages/testkit/test/{checker,simulator,storage-suite}/**',
+      'tests/{explore,fuzz,simulate}/**/!(archive).long.test.ts',
+    ],
     larger: [
       'apps/dashboard/test/committed-entries.slow.test.ts',
       'packages/core/test/definitions/deep-values.slow.test.ts',
@@ -45,13 +50,12 @@ export const jobs = {
   // The product as users get it: installed, bundled, copied from the manual, upgraded, and next to other software.
   packaging: {
     isSerial: true,
-    folders: [
-      'apps/dashboard',
-      'examples',
-      'packages/etcd',
-      'packages/embedded/test/shared',
-      'tests/{docs,platforms,repo}',
-      'tests/process/{packaging,releases,tools}',
+    long: [
+      '{apps/dashboard,examples}/**',
+      'packages/{embedded/test/shared,etcd}/**',
+      'packages/storage-file/test/saturated-pool.*',
+      'tests/{docs,platforms,repo}/**',
+      'tests/process/{packaging,releases,tools}/**',
     ],
     larger: [
       'tests/docs/application-recipes.slow.test.ts',
@@ -68,7 +72,7 @@ export const jobs = {
   // Real processes, sockets, disks and clocks.
   process: {
     isSerial: true,
-    folders: ['*'],
+    long: ['**'],
     larger: [
       'apps/client/test/client.slow.test.ts',
       'packages/adapters/test/sick-instance.slow.test.ts',
@@ -86,10 +90,6 @@ export const jobs = {
  * @param {string} file Relative to the root of the repository.
  */
 export function jobOf(file) {
-  return Object.keys(jobs).find((name) => {
-    const { folders, larger } = jobs[name];
-    return [...folders.map((folder) => `${folder}/**/*.long.test.ts`), ...larger].some((glob) =>
-      matchesGlob(file, glob),
-    );
-  });
+  const kind = file.endsWith('.long.test.ts') ? 'long' : 'larger';
+  return Object.keys(jobs).find((name) => jobs[name][kind].some((glob) => matchesGlob(file, glob)));
 }

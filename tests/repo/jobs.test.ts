@@ -13,7 +13,7 @@ test('a job runs every long test, and every test of the gate that has a larger s
 });
 
 test('every file that a job names exists', () => {
-  const named = Object.values(jobs).flatMap(({ larger }) => larger);
+  const named = Object.values(jobs).flatMap(({ long, larger }) => [...long, ...larger]);
   expect(named.filter((glob) => !testFiles.some((file) => matchesGlob(file, glob)))).toEqual([]);
 });
 
