@@ -14,10 +14,10 @@ jobs:
       fail-fast: false
       matrix:
         arguments:
-          - --level core --level node --level recovery --level operator --demand-coverage
-          - --level node-versions --level node-tables --level rows --level membership-versions --demand-coverage
+          - --level core --level node --level kv --level recovery --level operator --demand-coverage
+          - --level node-versions --level node-tables --level rows --level constraints --level membership-versions --demand-coverage
           - --level node-careless --level membership-careless --level downtime --level retries --level tasks --demand-coverage
-          - --level membership --level directory --level scratch --level memory --level checkpoints
+          - --level membership --level directory --level scratch --level memory --level checkpoints --level overload
           # These tests run on the real clock, so they need spare cores.
           - --level tests --level archive --workers 2
     runs-on: ubuntu-24.04

@@ -86,14 +86,18 @@ describe('the page, opened from a file', () => {
   });
 
   it('plays a whole-node seed with the same log as in Node.js', async () => {
-    // This seed restores snapshots, which depends on event-loop ordering, and logs errors by class name.
-    await visit('#simulate=6&n=99999');
+    // Restoring a snapshot depends on event-loop ordering, so find a seed that does.
+    let seed = 1;
+    while (seed < 20 && (await simulate({ seed })).counts.snapshotsInstalled === 0) seed++;
+    const { counts, log } = await simulate({ seed, log: true });
+    expect(counts.snapshotsInstalled).toBeGreaterThan(0);
+    await visit(`#simulate=${seed}&n=99999`);
     await page.getByText('all checks passed').waitFor();
     await page.getByText('Full event log').click();
     const lines = (await page.locator('.journal pre').innerText()).trimEnd().split('\n');
-    expect(lines).toEqual((await simulate({ seed: 6, log: true })).log);
+    expect(lines).toEqual(log);
     await page.getByRole('button', { name: /^Node \d+ leader/ }).waitFor();
-    expect(page.url()).toContain('#simulate=6&n=');
+    expect(page.url()).toContain(`#simulate=${seed}&n=`);
   });
 
   it('stops at a failed check and can step back from it', async () => {
