@@ -49,8 +49,9 @@ test.for(swept(modes.toReversed()))(
         await old.stop();
       }
     });
-    await phase('3 to 10', () => start(7));
-    await phase('10 to 3, stopping all voters at once', () => stop(votersFirst().slice(0, 7)));
+    const added = isExhaustive ? 7 : 4;
+    await phase(`3 to ${3 + added}`, () => start(added));
+    await phase('back to 3, stopping all voters at once', () => stop(votersFirst().slice(0, added)));
     await phase('blue-green', async () => {
       const blue = instances.slice();
       await start(3);
