@@ -6,15 +6,7 @@ import { type EtcdContext, numericId } from './context.js';
 import { Code, EtcdError, etcdError } from './errors.js';
 import { problemsOf } from './health.js';
 import { type Method, method } from './method.js';
-import {
-  AlarmRequest,
-  AuthenticateRequest,
-  AuthenticateResponse,
-  EmptyRequest,
-  HeaderResponse,
-  MemberListResponse,
-  StatusResponse,
-} from './wire/schema.js';
+import { schema } from './wire/schema.js';
 
 /** Clients choose features by this version. kube-apiserver needs it to request watch progress. */
 export const etcdVersion = '3.5.13';
@@ -63,8 +55,8 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       paths: ['maintenance/status'],
       role: 'read',
       isDiagnostic: true,
-      request: EmptyRequest,
-      response: StatusResponse,
+      request: schema.EmptyRequest,
+      response: schema.StatusResponse,
       async handle(_, call) {
         const header = await context.localHeader(call);
         const status = node.status();
@@ -89,8 +81,8 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       paths: ['cluster/member/list'],
       role: 'read',
       isDiagnostic: true,
-      request: EmptyRequest,
-      response: MemberListResponse,
+      request: schema.EmptyRequest,
+      response: schema.MemberListResponse,
       async handle(_, call) {
         await (refreshing ??= refresh().finally(() => (refreshing = undefined)));
         const { id: self, membership } = node.status();
@@ -113,8 +105,8 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       paths: ['maintenance/alarm'],
       role: 'read',
       isDiagnostic: true,
-      request: AlarmRequest,
-      response: HeaderResponse,
+      request: schema.AlarmRequest,
+      response: schema.HeaderResponse,
       async handle({ action }, call) {
         if (action !== 0) throw new EtcdError(Code.unimplemented, 'alarms cannot be changed; see raft-client status');
         return { header: await context.localHeader(call) };
@@ -124,8 +116,8 @@ export function clusterMethods(context: EtcdContext, ownUrl: () => string): Meth
       name: 'Auth/Authenticate',
       paths: ['auth/authenticate'],
       role: undefined,
-      request: AuthenticateRequest,
-      response: AuthenticateResponse,
+      request: schema.AuthenticateRequest,
+      response: schema.AuthenticateResponse,
       // The password is returned as the token, so it works on every member and stops working when it is revoked.
       async handle({ password }, call) {
         if (options.tokens === undefined) throw etcdError('authNotEnabled');

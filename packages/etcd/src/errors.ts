@@ -30,61 +30,38 @@ export class EtcdError extends Error {
   }
 }
 
-export type ErrorName =
-  | 'emptyKey'
-  | 'keyNotFound'
-  | 'valueProvided'
-  | 'leaseProvided'
-  | 'tooManyOps'
-  | 'duplicateKey'
-  | 'invalidSortOption'
-  | 'compacted'
-  | 'futureRevision'
-  | 'noSpace'
-  | 'leaseNotFound'
-  | 'leaseTtlTooLarge'
-  | 'requestTooLarge'
-  | 'tooManyRequests'
-  | 'noLeader'
-  | 'leaderChanged'
-  | 'stopped'
-  | 'timeout'
-  | 'authNotEnabled'
-  | 'authFailed'
-  | 'noUser'
-  | 'invalidToken'
-  | 'permissionDenied';
-
 /** Clients recognize these errors by their exact text. */
-const known: Readonly<Record<ErrorName, readonly [number, string]>> = {
-  emptyKey: [Code.invalidArgument, 'key is not provided'],
-  keyNotFound: [Code.invalidArgument, 'key not found'],
-  valueProvided: [Code.invalidArgument, 'value is provided'],
-  leaseProvided: [Code.invalidArgument, 'lease is provided'],
-  tooManyOps: [Code.invalidArgument, 'too many operations in txn request'],
-  duplicateKey: [Code.invalidArgument, 'duplicate key given in txn request'],
-  invalidSortOption: [Code.invalidArgument, 'invalid sort option'],
-  compacted: [Code.outOfRange, 'mvcc: required revision has been compacted'],
-  futureRevision: [Code.outOfRange, 'mvcc: required revision is a future revision'],
-  noSpace: [Code.resourceExhausted, 'mvcc: database space exceeded'],
-  leaseNotFound: [Code.notFound, 'requested lease not found'],
-  leaseTtlTooLarge: [Code.outOfRange, 'too large lease TTL'],
-  requestTooLarge: [Code.invalidArgument, 'request is too large'],
-  tooManyRequests: [Code.resourceExhausted, 'too many requests'],
-  noLeader: [Code.unavailable, 'no leader'],
-  leaderChanged: [Code.unavailable, 'leader changed'],
-  stopped: [Code.unavailable, 'server stopped'],
-  timeout: [Code.unavailable, 'request timed out'],
-  authNotEnabled: [Code.failedPrecondition, 'authentication is not enabled'],
-  authFailed: [Code.invalidArgument, 'authentication failed, invalid user ID or password'],
-  noUser: [Code.invalidArgument, 'user name is empty'],
-  invalidToken: [Code.unauthenticated, 'invalid auth token'],
-  permissionDenied: [Code.permissionDenied, 'permission denied'],
-};
+const known = {
+  emptyKey: ['invalidArgument', 'key is not provided'],
+  keyNotFound: ['invalidArgument', 'key not found'],
+  valueProvided: ['invalidArgument', 'value is provided'],
+  leaseProvided: ['invalidArgument', 'lease is provided'],
+  tooManyOps: ['invalidArgument', 'too many operations in txn request'],
+  duplicateKey: ['invalidArgument', 'duplicate key given in txn request'],
+  invalidSortOption: ['invalidArgument', 'invalid sort option'],
+  compacted: ['outOfRange', 'mvcc: required revision has been compacted'],
+  futureRevision: ['outOfRange', 'mvcc: required revision is a future revision'],
+  noSpace: ['resourceExhausted', 'mvcc: database space exceeded'],
+  leaseNotFound: ['notFound', 'requested lease not found'],
+  leaseTtlTooLarge: ['outOfRange', 'too large lease TTL'],
+  requestTooLarge: ['invalidArgument', 'request is too large'],
+  tooManyRequests: ['resourceExhausted', 'too many requests'],
+  noLeader: ['unavailable', 'no leader'],
+  leaderChanged: ['unavailable', 'leader changed'],
+  stopped: ['unavailable', 'server stopped'],
+  timeout: ['unavailable', 'request timed out'],
+  authNotEnabled: ['failedPrecondition', 'authentication is not enabled'],
+  authFailed: ['invalidArgument', 'authentication failed, invalid user ID or password'],
+  noUser: ['invalidArgument', 'user name is empty'],
+  invalidToken: ['unauthenticated', 'invalid auth token'],
+  permissionDenied: ['permissionDenied', 'permission denied'],
+} as const;
+
+type ErrorName = keyof typeof known;
 
 export function etcdError(name: ErrorName): EtcdError {
   const [code, text] = known[name];
-  return new EtcdError(code, `etcdserver: ${text}`);
+  return new EtcdError(Code[code], `etcdserver: ${text}`);
 }
 
 const byRaftCode: Readonly<Partial<Record<RaftError['code'], ErrorName>>> = {

@@ -5,16 +5,7 @@ import type { EtcdContext } from './context.js';
 import { Code, EtcdError, etcdError } from './errors.js';
 import { type EtcdCall, type EtcdStream, type Method, method, type StreamHandler } from './method.js';
 import type { Id } from './wire/message.js';
-import {
-  EmptyRequest,
-  HeaderResponse,
-  LeaseGrantRequest,
-  LeaseLeasesResponse,
-  LeaseRequest,
-  LeaseResponse,
-  LeaseTimeToLiveRequest,
-  LeaseTimeToLiveResponse,
-} from './wire/schema.js';
+import { type LeaseRequest, type LeaseResponse, schema } from './wire/schema.js';
 
 /** In seconds. Like etcd, raise a shorter TTL, which would not outlast an election. */
 const minTtl = 2;
@@ -53,8 +44,8 @@ export function leaseMethods(context: EtcdContext): Method[] {
       name: 'Lease/LeaseGrant',
       paths: ['lease/grant'],
       role: 'write',
-      request: LeaseGrantRequest,
-      response: LeaseResponse,
+      request: schema.LeaseGrantRequest,
+      response: schema.LeaseResponse,
       async handle(request, call) {
         if (request.id !== 0)
           throw new EtcdError(Code.unimplemented, 'cannot choose a lease ID; send 0 to be assigned one');
@@ -69,8 +60,8 @@ export function leaseMethods(context: EtcdContext): Method[] {
       name: 'Lease/LeaseRevoke',
       paths: ['lease/revoke', 'kv/lease/revoke'],
       role: 'write',
-      request: LeaseRequest,
-      response: HeaderResponse,
+      request: schema.LeaseRequest,
+      response: schema.HeaderResponse,
       async handle({ id }, call) {
         const result = isPossible(id) && (await context.propose(commandOf({ revokeLease: { id } }), 0, call));
         if (!result || !resultOf(result, 'revokeLease').existed) throw etcdError('leaseNotFound');
@@ -82,16 +73,16 @@ export function leaseMethods(context: EtcdContext): Method[] {
       paths: ['lease/keepalive'],
       role: 'write',
       isUrgent: true,
-      request: LeaseRequest,
-      response: LeaseResponse,
+      request: schema.LeaseRequest,
+      response: schema.LeaseResponse,
       open: (stream) => keepAlive(context, stream),
     }),
     method({
       name: 'Lease/LeaseTimeToLive',
       paths: ['lease/timetolive', 'kv/lease/timetolive'],
       role: 'read',
-      request: LeaseTimeToLiveRequest,
-      response: LeaseTimeToLiveResponse,
+      request: schema.LeaseTimeToLiveRequest,
+      response: schema.LeaseTimeToLiveResponse,
       async handle({ id, keys: withKeys }, call) {
         let lease = await readLease(context, id, 'linearizable', call);
         if (lease !== undefined && withKeys) {
@@ -119,8 +110,8 @@ export function leaseMethods(context: EtcdContext): Method[] {
       name: 'Lease/LeaseLeases',
       paths: ['lease/leases', 'kv/lease/leases'],
       role: 'read',
-      request: EmptyRequest,
-      response: LeaseLeasesResponse,
+      request: schema.EmptyRequest,
+      response: schema.LeaseLeasesResponse,
       async handle(_, call) {
         const leases: { id: LogIndex }[] = [];
         for (let more = true; more;) {

@@ -2,11 +2,13 @@ import { once } from 'node:events';
 import { constants } from 'node:http2';
 import { expect, it } from 'vitest';
 import { CancelingClient } from '../../../tests/support/canceled-calls.js';
-import { WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
+import { schema } from '../src/wire/schema.js';
 import { Client, frame, serve } from './port-support.js';
 
 const path = '/etcdserverpb.Watch/Watch';
-const watch = frame(WatchRequest, { createRequest: { ...WatchCreateRequest.create(), key: Buffer.from('k') } });
+const watch = frame(schema.WatchRequest, {
+  createRequest: { ...schema.WatchCreateRequest.create(), key: Buffer.from('k') },
+});
 
 it.each([100, 1500])('keeps a watch running while its client cancels calls, %i at a time', async (batch) => {
   const server = await serve();

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
-import { CampaignRequest, LeaderResponse, UnlockRequest } from '../src/concurrency/schema.js';
 import type { EtcdOptions } from '../src/index.js';
-import { LeaseRequest } from '../src/wire/schema.js';
+import { schema } from '../src/wire/schema.js';
 import { Client, frame, messages, post, serve } from './port-support.js';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -78,7 +77,10 @@ it('gives a lock without a lease one of 60 seconds', async () => {
 it('lets an observer see each value of each leader', async () => {
   const { server, call, grant, queue } = await scene();
   const { stream } = new Client(server).open('', { ':path': '/v3electionpb.Election/Observe' });
-  const observed = messages(stream.end(frame(CampaignRequest, { name: Buffer.from('job') })), LeaderResponse);
+  const observed = messages(
+    stream.end(frame(schema.CampaignRequest, { name: Buffer.from('job') })),
+    schema.LeaderResponse,
+  );
   const next = async () =>
     Buffer.from(((await observed.next()).value as { kv: { value: Buffer } }).kv.value).toString();
   const first = await queue(await grant(), 'election/campaign', 'first');
@@ -102,11 +104,11 @@ it.each([
   await client.sync();
   const call = async (method: string, body: Buffer) => client.call('', body, { ':path': `/v3lockpb.Lock/${method}` });
   const waiters = Array.from({ length: sent }, async () =>
-    call('Lock', frame(CampaignRequest, { name: Buffer.from('job') })),
+    call('Lock', frame(schema.CampaignRequest, { name: Buffer.from('job') })),
   );
   await expect.poll(contenders, { timeout: 20_000 }).toBe(1 + admitted);
   for (const refused of waiters.splice(admitted)) expect(await refused).toMatchObject({ code: 8 });
-  expect(await call('Unlock', frame(UnlockRequest, { key: Buffer.from(holder.key, 'base64') }))).toMatchObject({
+  expect(await call('Unlock', frame(schema.UnlockRequest, { key: Buffer.from(holder.key, 'base64') }))).toMatchObject({
     code: 0,
   });
   expect(await Promise.race(waiters)).toMatchObject({ code: 0 });
@@ -120,13 +122,13 @@ it('serves an Unlock on a connection that is full of renewal streams', async () 
   await client.sync();
   const renew = async () => {
     const { stream, outcome } = client.open('Lease/LeaseKeepAlive');
-    stream.write(frame(LeaseRequest, { id: BigInt(lease) }));
+    stream.write(frame(schema.LeaseRequest, { id: BigInt(lease) }));
     return Promise.race([once(stream, 'data').then(() => 'renewed'), outcome.finally(() => stream.close())]);
   };
   for (let streams = 0; streams < 15; streams++) expect(await renew()).toBe('renewed');
   expect(await renew()).toMatchObject({ code: 8 });
   // Node.js still counts the refused stream if its reset arrives in the same read as the next request.
   await new Promise((resolve) => setImmediate(() => client.session.ping(resolve)));
-  const unlock = frame(UnlockRequest, { key: Buffer.from(holder.key, 'base64') });
+  const unlock = frame(schema.UnlockRequest, { key: Buffer.from(holder.key, 'base64') });
   expect(await client.call('', unlock, { ':path': '/v3lockpb.Lock/Unlock' })).toMatchObject({ code: 0 });
 });

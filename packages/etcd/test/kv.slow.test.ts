@@ -9,7 +9,7 @@ import { kvService } from '../src/kv/methods.js';
 import { LargeJobs } from '../src/large-jobs.js';
 import type { EtcdCall } from '../src/method.js';
 import { decode, encode } from '../src/wire/protobuf.js';
-import { type KeyValue, RangeRequest, type RangeResponse, type TxnResponse } from '../src/wire/schema.js';
+import { type RangeResponse, schema, type TxnResponse } from '../src/wire/schema.js';
 import { encodeEtcd, etcdNoop } from '../src/kv/commands.js';
 
 function withBytes(value: unknown): unknown {
@@ -21,7 +21,7 @@ function withBytes(value: unknown): unknown {
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 const pairsOf = (response: unknown): string[] =>
-  ((response as RangeResponse).kvs as KeyValue[]).map(({ key, value }) => `${text(key)}=${text(value)}`);
+  (response as RangeResponse).kvs.map(({ key, value }) => `${text(key)}=${text(value)}`);
 
 const all = { key: '\0', rangeEnd: '\0' };
 const put = (key: string, value = '', more: object = {}): object => ({ requestPut: { key, value, ...more } });
@@ -220,7 +220,7 @@ describe('writes', () => {
 
   it('rejects unvalidated commands that read the history or lack a key', () => {
     const member = new Member().set('a=1');
-    const range = { ...RangeRequest.create(), key: Buffer.from('a'), revision: 1 };
+    const range = { ...schema.RangeRequest.create(), key: Buffer.from('a'), revision: 1 };
     for (const command of [
       encodeEtcd({ range }),
       encodeEtcd({}),
@@ -238,7 +238,7 @@ describe('writes', () => {
     [Infinity, 3],
   ])('applies an unvalidated command with limit %d', (limit, length) => {
     const member = new Member().set('a=1', 'b=1', 'c=1');
-    const range = { ...RangeRequest.create(), key: Buffer.from('a'), rangeEnd: Buffer.from('z'), limit };
+    const range = { ...schema.RangeRequest.create(), key: Buffer.from('a'), rangeEnd: Buffer.from('z'), limit };
     expect(member.apply(encodeEtcd({ range }))).toMatchObject({
       response: { kvs: Array.from({ length }, () => ({})) },
     });
@@ -252,7 +252,7 @@ describe('Txn', () => {
     const { responses } = await member.txn(put('a', '2'), put('d', '2'), remove('b', 'd'), {
       requestTxn: { compare, success: [{ requestRange: all }, { requestRange: { ...all, limit: 1 } }] },
     });
-    const inner = (responses[3] as { responseTxn: { responses: { responseRange: unknown }[] } }).responseTxn;
+    const inner = responses[3]!.responseTxn!;
     expect(pairsOf(inner.responses[0]!.responseRange)).toEqual(['a=2', 'd=2', 'e=1']);
     expect(inner.responses[1]!.responseRange).toMatchObject({ count: 3 });
     expect(await member.pairs()).toEqual(['a=2', 'd=2', 'e=1']);

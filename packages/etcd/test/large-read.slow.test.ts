@@ -13,13 +13,13 @@ import { LargeJobs } from '../src/large-jobs.js';
 import { toJson } from '../src/wire/json.js';
 import { encodeInSteps, encodeJsonInSteps } from '../src/wire/large.js';
 import { encode } from '../src/wire/protobuf.js';
-import * as schema from '../src/wire/schema.js';
+import { type RangeRequest, type RangeResponse, schema } from '../src/wire/schema.js';
 import { Client, frame, messages, post, serve, startStore } from './port-support.js';
 
 const none = Buffer.alloc(0);
 const all = { key: Buffer.from('\0'), rangeEnd: Buffer.from('\0') };
 const keyOf = (n: number): Buffer => Buffer.from(`k${String(n).padStart(6, '0')}`);
-const range = (request: Partial<schema.RangeRequest> = {}): EtcdOperation => ({
+const range = (request: Partial<RangeRequest> = {}): EtcdOperation => ({
   range: { ...schema.RangeRequest.create(), ...all, ...request },
 });
 const putAll = (first: number, count: number): Uint8Array => {
@@ -136,7 +136,7 @@ it('copies and encodes a bounded number of keys per event-loop iteration', async
   stream.end(frame(schema.RangeRequest, all));
   const { value: overGrpc } = await messages(stream, schema.RangeResponse).next();
   const { body } = await post(server, '/v3/kv/range', { key: 'AA==', range_end: 'AA==' });
-  expect([(overGrpc as schema.RangeResponse).kvs.length, (body['kvs'] as unknown[]).length]).toEqual([keys, keys]);
+  expect([(overGrpc as RangeResponse).kvs.length, (body['kvs'] as unknown[]).length]).toEqual([keys, keys]);
   expect(most.copied).toBeLessThan(keys / 4);
   expect(most.encoded).toBeLessThan(keys);
 });

@@ -6,9 +6,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { memoryStorage } from '../../storage-memory/src/index.js';
 import { memoryNetwork } from '../../transport-memory/src/index.js';
-import { CampaignRequest } from '../src/concurrency/schema.js';
 import type { EtcdServer } from '../src/index.js';
-import { LeaseRequest, WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
+import { schema } from '../src/wire/schema.js';
 import { Client, frame, post, serve } from './port-support.js';
 
 type Member = KvNode & { start(): Promise<void>; stop(): Promise<void> };
@@ -17,7 +16,7 @@ skipStalls();
 
 const key = Buffer.from('k');
 const k = key.toString('base64');
-const watch = frame(WatchRequest, { createRequest: { ...WatchCreateRequest.create(), key } });
+const watch = frame(schema.WatchRequest, { createRequest: { ...schema.WatchCreateRequest.create(), key } });
 const stopped = { code: 14, message: 'etcdserver: server stopped' };
 const noLeader = { code: 14, message: 'etcdserver: no leader' };
 const limits = { silenceTimeoutMs: 100 };
@@ -184,7 +183,7 @@ describe('methods and health checks', () => {
     open.stream.write(watch);
     await once(open.stream, 'data');
     const keepAlive = client.open('Lease/LeaseKeepAlive', { hasleader: 'true' });
-    keepAlive.stream.write(frame(LeaseRequest, { id: 1 }));
+    keepAlive.stream.write(frame(schema.LeaseRequest, { id: 1 }));
     await once(keepAlive.stream, 'data');
     const lock = async () => post(server, '/v3/lock/lock', { name: k }, { headers: { hasleader: 'true' } });
     const holder = (await lock()).body;
@@ -192,7 +191,7 @@ describe('methods and health checks', () => {
     const queue = { key: k, range_end: 'bA==' };
     await expect.poll(async () => (await post(server, '/v3/kv/range', queue)).body['count']).toBe('3');
     const observe = client.open('', { ':path': '/v3electionpb.Election/Observe', hasleader: 'true' });
-    observe.stream.write(frame(CampaignRequest, { name: key }));
+    observe.stream.write(frame(schema.CampaignRequest, { name: key }));
     await once(observe.stream, 'data');
     cluster.network.isolate('3');
     await expect.poll(() => cluster.member.status().leaderId).toBeUndefined();

@@ -17,7 +17,7 @@ import { memoryNetwork } from '../../transport-memory/src/index.js';
 import { type EtcdOptions, type EtcdServer, serveEtcd } from '../src/index.js';
 import type { MessageType } from '../src/wire/message.js';
 import { decode, encode } from '../src/wire/protobuf.js';
-import { PutRequest } from '../src/wire/schema.js';
+import { schema } from '../src/wire/schema.js';
 
 /** Starts node 1. With more than one voter, it never finds a leader. */
 export async function startStore(voters = ['1'], bootstrapFromClock = false, automatic = 3): Promise<KvNode> {
@@ -91,7 +91,7 @@ export class Client {
   }
 
   async put(value: Uint8Array = Buffer.from('v'), headers?: OutgoingHttpHeaders): Promise<Outcome> {
-    return this.call('KV/Put', frame(PutRequest, { key: Buffer.from('k'), value }), headers);
+    return this.call('KV/Put', frame(schema.PutRequest, { key: Buffer.from('k'), value }), headers);
   }
 
   /** Resolves once the server has processed everything that was sent before. */

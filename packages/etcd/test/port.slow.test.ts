@@ -9,16 +9,7 @@ import { Etcd3 } from 'etcd3';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { makeAuthority } from '../../../tests/support/certificates.js';
-import {
-  LeaseRequest,
-  LeaseResponse,
-  PutRequest,
-  RangeRequest,
-  TxnRequest,
-  WatchCreateRequest,
-  WatchRequest,
-  WatchResponse,
-} from '../src/wire/schema.js';
+import { schema, type TxnRequest } from '../src/wire/schema.js';
 import { Client, frame, messages, post, serve, startStore } from './port-support.js';
 
 skipStalls();
@@ -26,8 +17,8 @@ skipStalls();
 const key = Buffer.from('k');
 const k = key.toString('base64');
 const ok = { code: 0, message: '' };
-const range = frame(RangeRequest, { key });
-const watch = frame(WatchRequest, { createRequest: { ...WatchCreateRequest.create(), key } });
+const range = frame(schema.RangeRequest, { key });
+const watch = frame(schema.WatchRequest, { createRequest: { ...schema.WatchCreateRequest.create(), key } });
 
 /** A server at command version 2 whose node's `propose` the test controls. */
 async function serveWithSpy(options?: Parameters<typeof serve>[0]) {
@@ -127,9 +118,9 @@ describe('leases', () => {
     const id = Number((await post(server, '/v3/lease/grant', { TTL: 100 })).body['ID']);
     const ids = [...Array.from({ length: 200 }, () => id), 2n ** 62n + 1n, -5, id + 1000];
     const { stream } = client.open('Lease/LeaseKeepAlive');
-    stream.end(Buffer.concat(ids.map((each) => frame(LeaseRequest, { id: each }))));
+    stream.end(Buffer.concat(ids.map((each) => frame(schema.LeaseRequest, { id: each }))));
     const responses = [];
-    for await (const response of messages(stream, LeaseResponse)) responses.push([response.id, response.ttl]);
+    for await (const response of messages(stream, schema.LeaseResponse)) responses.push([response.id, response.ttl]);
     expect(responses).toEqual(ids.map((each) => [each, each === id ? 100 : 0]));
     expect(propose.mock.calls.length).toBeLessThan(20);
   });
@@ -174,8 +165,8 @@ describe('access', () => {
     }
     for (const name of writes)
       expect(await client.call(name, undefined, { token: 'reader' })).toMatchObject({ code: 7 });
-    const requestPut = { ...PutRequest.create(), key };
-    const txn = frame(TxnRequest, { failure: [{ requestPut }] as unknown as TxnRequest['failure'] });
+    const requestPut = { ...schema.PutRequest.create(), key };
+    const txn = frame(schema.TxnRequest, { failure: [{ requestPut }] as unknown as TxnRequest['failure'] });
     expect(await client.call('KV/Txn', txn, { token: 'reader' })).toMatchObject({ code: 7 });
     expect(await client.call('KV/Txn', txn, { token: 'writer' })).toEqual(ok);
     expect(await client.put()).toMatchObject({ code: 3 });
@@ -198,7 +189,7 @@ describe('access', () => {
     const client = new Client(await serve({ tokens }));
     const { stream, outcome } = client.open('Watch/Watch', { token: 'reader' });
     stream.write(watch);
-    const responses = messages(stream, WatchResponse);
+    const responses = messages(stream, schema.WatchResponse);
     await responses.next();
     grants.get('reader')!.role = undefined;
     await client.put(undefined, { token: 'writer' });
@@ -299,7 +290,7 @@ describe('limits', () => {
     const { client, propose, hold } = await serveWithSpy({ limits: { maxClientRequestBytes: 1024 } });
     const release = hold();
     const { stream } = client.open('KV/Put');
-    stream.end(frame(PutRequest, { key }));
+    stream.end(frame(schema.PutRequest, { key }));
     await vi.waitFor(() => expect(propose).toHaveBeenCalled());
     stream.close(8);
     const puts = Array.from({ length: 10 }, async (_, n) => client.put(Buffer.alloc(n * 20_000)));
@@ -327,10 +318,13 @@ describe('limits', () => {
   it('holds back responses that are much larger than estimated', async () => {
     const { node, client } = await serveWithSpy({ limits: { maxClientReplyBytes: 8_000_000 } });
     for (let n = 0; n < 4; n++)
-      await client.call('KV/Put', frame(PutRequest, { key: Buffer.from(`k${n}`), value: Buffer.alloc(1_000_000) }));
+      await client.call(
+        'KV/Put',
+        frame(schema.PutRequest, { key: Buffer.from(`k${n}`), value: Buffer.alloc(1_000_000) }),
+      );
     const read = vi.spyOn(node, 'read');
     const calls = Array.from({ length: 16 }, () => client.open('KV/Range'));
-    for (const { stream } of calls) stream.end(frame(RangeRequest, { key, rangeEnd: Buffer.from('l') }));
+    for (const { stream } of calls) stream.end(frame(schema.RangeRequest, { key, rangeEnd: Buffer.from('l') }));
     for (let round = 0; round < 40; round++) await client.sync();
     const copies = read.mock.calls.filter(([query]) => (query.type as string) === 'etcdLargeRead');
     expect(copies.length).toBeGreaterThan(0);
@@ -355,7 +349,7 @@ describe('limits', () => {
     const [slow, writer] = [new Client(server), new Client(server)];
     const { stream } = slow.open('Watch/Watch');
     stream.write(watch);
-    const responses = messages(stream, WatchResponse);
+    const responses = messages(stream, schema.WatchResponse);
     await responses.next();
     for (let n = 0; n < 20; n++) await writer.put(Buffer.alloc(100_000));
     const versions: unknown[] = [];

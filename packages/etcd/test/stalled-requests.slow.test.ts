@@ -4,14 +4,14 @@ import { connect } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import type { EtcdServer } from '../src/index.js';
-import { PutRequest, RangeRequest, WatchCreateRequest, WatchRequest } from '../src/wire/schema.js';
+import { schema } from '../src/wire/schema.js';
 import { Client, frame, serve, startStore } from './port-support.js';
 
 skipStalls();
 
 const key = Buffer.from('k');
-const range = frame(RangeRequest, { key });
-const watch = frame(WatchRequest, { createRequest: { ...WatchCreateRequest.create(), key } });
+const range = frame(schema.RangeRequest, { key });
+const watch = frame(schema.WatchRequest, { createRequest: { ...schema.WatchCreateRequest.create(), key } });
 const tokens = () => undefined;
 const neverMs = 600_000;
 /** With these settings, a client accepts no response body. */
@@ -126,7 +126,7 @@ describe('deadlines', () => {
     await client.put();
     const propose = vi.spyOn(node, 'propose').mockReturnValue(new Promise(() => {}));
     const { stream } = client.open('KV/Put');
-    stream.end(frame(PutRequest, { key }));
+    stream.end(frame(schema.PutRequest, { key }));
     await vi.waitFor(() => expect(propose).toHaveBeenCalled());
     expect(await client.put()).toMatchObject({ code: 4 });
     stream.close(constants.NGHTTP2_CANCEL);

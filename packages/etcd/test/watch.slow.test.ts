@@ -16,10 +16,10 @@ import { decode, encode } from '../src/wire/protobuf.js';
 import {
   type KeyValue,
   type ResponseHeader,
-  WatchCreateRequest,
-  type WatchEvent,
-  WatchRequest,
-  WatchResponse,
+  schema,
+  type WatchCreateRequest,
+  type WatchRequest,
+  type WatchResponse,
 } from '../src/wire/schema.js';
 
 skipStalls();
@@ -37,7 +37,7 @@ async function settle(): Promise<void> {
 type Options = Partial<Omit<WatchCreateRequest, 'key' | 'rangeEnd'>> & { end?: string };
 
 function createRequest(key: string, { end = '', ...options }: Options): WatchCreateRequest {
-  return { ...WatchCreateRequest.create(), key: bytes(key), rangeEnd: bytes(end), ...options };
+  return { ...schema.WatchCreateRequest.create(), key: bytes(key), rangeEnd: bytes(end), ...options };
 }
 
 /** A real store behind the parts of a node that watches use. */
@@ -99,7 +99,7 @@ class Client {
       send: (response) => {
         this.#window--;
         this.reservedBytes = 0;
-        this.#responses.push(decode(WatchResponse, encode(WatchResponse, response)));
+        this.#responses.push(decode(schema.WatchResponse, encode(schema.WatchResponse, response)));
       },
       end: (error) => {
         throw error as Error;
@@ -109,7 +109,7 @@ class Client {
   }
 
   send(request: Partial<WatchRequest>): Promise<void> {
-    return this.handler.onRequest({ ...WatchRequest.create(), ...request });
+    return this.handler.onRequest({ ...schema.WatchRequest.create(), ...request });
   }
 
   watch(key: string, options: Options = {}): Promise<void> {
@@ -134,10 +134,10 @@ class Client {
 function lineOf({ header, watchId, created, canceled, compactRevision, cancelReason, events }: WatchResponse): string {
   const describe = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): string =>
     `${text(key)}=${text(value)} c${createRevision} m${modRevision} v${version}${lease ? ` l${lease}` : ''}`;
-  const parts = (events as WatchEvent[]).map(({ type, kv, prevKv }) => {
+  const parts = events.map(({ type, kv, prevKv }) => {
     const now = kv as KeyValue;
     const event = type === 0 ? describe(now) : `delete ${text(now.key)} m${now.modRevision}`;
-    return prevKv === undefined ? event : `${event} was ${describe(prevKv as KeyValue)}`;
+    return prevKv === undefined ? event : `${event} was ${describe(prevKv)}`;
   });
   if (created) parts.push('created');
   if (canceled) parts.push(compactRevision ? `compacted ${compactRevision}` : cancelReason || 'canceled');
@@ -250,7 +250,7 @@ it('holds bounded memory for a client that does not read, and then delivers ever
   slow.allow(Infinity);
   const revisions = Array.from({ length: 100 }, (): number[] => []);
   for (const { watchId, events } of await slow.responses()) {
-    revisions[Number(watchId)]!.push(...(events as WatchEvent[]).map(({ kv }) => (kv as KeyValue).modRevision));
+    revisions[Number(watchId)]!.push(...events.map(({ kv }) => (kv as KeyValue).modRevision));
   }
   expect(new Set(revisions.map(String))).toEqual(new Set(['2,3']));
   expect(member.hub.queuedBytes).toBe(0);

@@ -3,19 +3,10 @@ import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
 import type { RunTxn } from '../kv/methods.js';
 import { type EtcdStream, type Method, method, type StreamHandler } from '../method.js';
-import { HeaderResponse, type KeyValue } from '../wire/schema.js';
+import { type CampaignRequest, type KeyValue, type LeaderKey, type LeaderResponse, schema } from '../wire/schema.js';
 import { ChangeWaits } from './changes.js';
 import { createdAt, found, getContender, prefixOf, put, remove, transaction } from './operations.js';
 import { Queues } from './queue.js';
-import {
-  CampaignRequest,
-  CampaignResponse,
-  type LeaderKey,
-  LeaderResponse,
-  LockResponse,
-  ProclaimRequest,
-  UnlockRequest,
-} from './schema.js';
 
 /** etcd's Lock and Election services. */
 export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[] {
@@ -80,8 +71,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       paths: ['lock/lock'],
       role: 'write',
       isWaiting: true,
-      request: CampaignRequest,
-      response: LockResponse,
+      request: schema.CampaignRequest,
+      response: schema.LockResponse,
       async handle(request, call) {
         const { key, confirmedAt } = await queues.waitForTurn({ ...request, value: new Uint8Array(0) }, call);
         return { header: context.header(confirmedAt), key };
@@ -91,8 +82,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       name: 'v3lockpb.Lock/Unlock',
       paths: ['lock/unlock'],
       role: 'write',
-      request: UnlockRequest,
-      response: HeaderResponse,
+      request: schema.UnlockRequest,
+      response: schema.HeaderResponse,
       handle: async ({ key }, call) => ({
         header: context.header((await txn(transaction([remove(checkKey(key))]), call)).revision),
       }),
@@ -102,8 +93,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       paths: ['election/campaign'],
       role: 'write',
       isWaiting: true,
-      request: CampaignRequest,
-      response: CampaignResponse,
+      request: schema.CampaignRequest,
+      response: schema.CampaignResponse,
       async handle(request, call) {
         const turn = await queues.waitForTurn(request, call);
         return { header: context.header(turn.joinedAt), leader: turn };
@@ -113,8 +104,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       name: 'v3electionpb.Election/Proclaim',
       paths: ['election/proclaim'],
       role: 'write',
-      request: ProclaimRequest,
-      response: HeaderResponse,
+      request: schema.ProclaimRequest,
+      response: schema.HeaderResponse,
       async handle({ leader, value }, call) {
         const { key, rev, lease } = required(leader);
         const { succeeded, revision } = await txn(transaction([put(key, value, lease)], createdAt(key, rev)), call);
@@ -126,8 +117,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       name: 'v3electionpb.Election/Resign',
       paths: ['election/resign'],
       role: 'write',
-      request: ProclaimRequest,
-      response: HeaderResponse,
+      request: schema.ProclaimRequest,
+      response: schema.HeaderResponse,
       async handle({ leader }, call) {
         const { key, rev } = required(leader);
         return { header: context.header((await txn(transaction([remove(key)], createdAt(key, rev)), call)).revision) };
@@ -137,8 +128,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       name: 'v3electionpb.Election/Leader',
       paths: ['election/leader'],
       role: 'read',
-      request: CampaignRequest,
-      response: LeaderResponse,
+      request: schema.CampaignRequest,
+      response: schema.LeaderResponse,
       async handle({ name }, call) {
         const { revision, responses } = await txn(transaction([getContender(name)]), call);
         const kv = found(responses[0]);
@@ -150,8 +141,8 @@ export function concurrencyMethods(context: EtcdContext, kvTxn: RunTxn): Method[
       name: 'v3electionpb.Election/Observe',
       paths: ['election/observe'],
       role: 'read',
-      request: CampaignRequest,
-      response: LeaderResponse,
+      request: schema.CampaignRequest,
+      response: schema.LeaderResponse,
       open: observe,
     }),
   ];

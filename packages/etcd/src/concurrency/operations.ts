@@ -2,13 +2,12 @@
 // key is NAME/LEASE, with the lease ID in hexadecimal, and the key that was created first holds the lock.
 import { CompareTarget, type EtcdResponse, SortOrder, SortTarget } from '@raft/kv/internal';
 import {
-  Compare,
-  DeleteRangeRequest,
+  type Compare,
   type KeyValue,
-  PutRequest,
-  RangeRequest,
-  RequestOp,
-  TxnRequest,
+  type RangeRequest,
+  type RequestOp,
+  schema,
+  type TxnRequest,
 } from '../wire/schema.js';
 
 export const prefixOf = (name: Uint8Array): Uint8Array => Buffer.concat([name, Buffer.from('/')]);
@@ -17,25 +16,25 @@ export const keyOf = (name: Uint8Array, lease: number): Uint8Array =>
   Buffer.concat([prefixOf(name), Buffer.from(lease.toString(16))]);
 
 export const transaction = (success: RequestOp[], ...compare: Compare[]): TxnRequest => ({
-  ...TxnRequest.create(),
+  ...schema.TxnRequest.create(),
   compare,
   success,
 });
 
 /** Without a lease, the key keeps the one that it has. */
 export const put = (key: Uint8Array, value: Uint8Array, lease: number): RequestOp => ({
-  ...RequestOp.create(),
-  requestPut: { ...PutRequest.create(), key, value, lease, ignoreLease: lease === 0 },
+  ...schema.RequestOp.create(),
+  requestPut: { ...schema.PutRequest.create(), key, value, lease, ignoreLease: lease === 0 },
 });
 
 export const remove = (key: Uint8Array): RequestOp => ({
-  ...RequestOp.create(),
-  requestDeleteRange: { ...DeleteRangeRequest.create(), key },
+  ...schema.RequestOp.create(),
+  requestDeleteRange: { ...schema.DeleteRangeRequest.create(), key },
 });
 
 export const get = (range: Partial<RangeRequest>): RequestOp => ({
-  ...RequestOp.create(),
-  requestRange: { ...RangeRequest.create(), ...range },
+  ...schema.RequestOp.create(),
+  requestRange: { ...schema.RangeRequest.create(), ...range },
 });
 
 /** Omits the values, which a waiter would otherwise keep in memory. */
@@ -54,14 +53,14 @@ export function getContender(name: Uint8Array, before?: number): RequestOp {
 }
 
 export const createdAt = (key: Uint8Array, createRevision: number): Compare => ({
-  ...Compare.create(),
+  ...schema.Compare.create(),
   key,
   target: CompareTarget.create,
   createRevision,
 });
 
 export const modifiedAt = (key: Uint8Array, modRevision: number): Compare => ({
-  ...Compare.create(),
+  ...schema.Compare.create(),
   key,
   target: CompareTarget.mod,
   modRevision,

@@ -5,10 +5,9 @@ import { Code, EtcdError, etcdError, toEtcdError } from '../errors.js';
 import type { RunTxn } from '../kv/methods.js';
 import { grantLease } from '../lease.js';
 import type { EtcdCall } from '../method.js';
-import type { TxnRequest } from '../wire/schema.js';
+import type { CampaignRequest, LeaderKey, TxnRequest } from '../wire/schema.js';
 import type { ChangeWaits } from './changes.js';
 import { found, get, getContender, keyOf, keysOnly, modifiedAt, put, remove, transaction } from './operations.js';
-import type { CampaignRequest, LeaderKey } from './schema.js';
 
 /** The TTL in seconds of the lease that etcd grants to a request without one. */
 const defaultTtl = 60;

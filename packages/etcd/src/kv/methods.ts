@@ -4,19 +4,8 @@ import type { EtcdContext } from '../context.js';
 import { Code, EtcdError, etcdError } from '../errors.js';
 import { runSteps } from '../large-jobs.js';
 import { type EtcdCall, type Method, method } from '../method.js';
-import {
-  CompactionRequest,
-  DeleteRangeRequest,
-  DeleteRangeResponse,
-  HeaderResponse,
-  PutRequest,
-  PutResponse,
-  RangeRequest,
-  RangeResponse,
-  type ResponseOp,
-  TxnRequest,
-  TxnResponse,
-} from '../wire/schema.js';
+import type { Encodable } from '../wire/message.js';
+import { type ResponseOp, schema, type TxnRequest } from '../wire/schema.js';
 import { encodeEtcd, encodeEtcdCompaction } from './commands.js';
 import { Validator } from './validate.js';
 
@@ -97,16 +86,16 @@ export function kvService(context: EtcdContext): { readonly methods: Method[]; r
       name: 'KV/Range',
       paths: ['kv/range'],
       role: 'read',
-      request: RangeRequest,
-      response: RangeResponse,
+      request: schema.RangeRequest,
+      response: schema.RangeResponse,
       handle: async (request, call) => respond(await read(validator().range(request), request.serializable, call)),
     }),
     method({
       name: 'KV/Put',
       paths: ['kv/put'],
       role: 'write',
-      request: PutRequest,
-      response: PutResponse,
+      request: schema.PutRequest,
+      response: schema.PutResponse,
       // An async function would keep the request in memory until its command is applied.
       handle(request, call) {
         const checked = validator();
@@ -123,8 +112,8 @@ export function kvService(context: EtcdContext): { readonly methods: Method[]; r
       name: 'KV/DeleteRange',
       paths: ['kv/deleterange'],
       role: 'write',
-      request: DeleteRangeRequest,
-      response: DeleteRangeResponse,
+      request: schema.DeleteRangeRequest,
+      response: schema.DeleteRangeResponse,
       async handle(request, call) {
         const checked = validator();
         return respond(await write(checked.deleteRange(request), checked, call));
@@ -134,16 +123,16 @@ export function kvService(context: EtcdContext): { readonly methods: Method[]; r
       name: 'KV/Txn',
       paths: ['kv/txn'],
       role: 'read',
-      request: TxnRequest,
-      response: TxnResponse,
+      request: schema.TxnRequest,
+      response: schema.TxnResponse,
       handle: async (request, call) => respond(await runTxn(request, call)),
     }),
     method({
       name: 'KV/Compact',
       paths: ['kv/compaction'],
       role: 'write',
-      request: CompactionRequest,
-      response: HeaderResponse,
+      request: schema.CompactionRequest,
+      response: schema.HeaderResponse,
       async handle({ revision }, call) {
         if (revision < 0) throw etcdError('compacted');
         if (!Number.isSafeInteger(revision)) throw etcdError('futureRevision');
@@ -187,7 +176,7 @@ function messageOf(response: EtcdResponse, header: object): object {
 }
 
 /** As in etcd, an inner header has only the revision, and a nested transaction's header is empty. */
-function responseOpOf(response: EtcdResponse): Partial<ResponseOp> {
+function responseOpOf(response: EtcdResponse): Encodable<ResponseOp> {
   if (response.type === 'txn') return { responseTxn: messageOf(response, {}) };
   const message = messageOf(response, { revision: response.revision });
   if (response.type === 'range') return { responseRange: message };

@@ -16,8 +16,9 @@ import {
   type Compare,
   type DeleteRangeRequest,
   type PutRequest,
-  RangeRequest,
+  type RangeRequest,
   type RequestOp,
+  schema,
   type TxnRequest,
 } from '../wire/schema.js';
 
@@ -106,7 +107,7 @@ export class Validator {
   }
 
   #returns(key: Uint8Array, rangeEnd: Uint8Array): void {
-    this.returned.push({ range: { ...RangeRequest.create(), key, rangeEnd } });
+    this.returned.push({ range: { ...schema.RangeRequest.create(), key, rangeEnd } });
   }
 
   #compare(compare: Compare): EtcdCompare {

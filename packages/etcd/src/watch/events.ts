@@ -1,7 +1,7 @@
 import { type DetailedChange, fromBinary, type PastRecord } from '@raft/kv/internal';
 import { nextIteration } from '@raft/service/internal';
 import { encode } from '../wire/protobuf.js';
-import { type KeyValue, type WatchEvent, WatchResponse } from '../wire/schema.js';
+import { type KeyValue, schema, type WatchEvent, type WatchResponse } from '../wire/schema.js';
 
 const EventType = { put: 0, delete: 1 } as const;
 
@@ -26,9 +26,11 @@ export async function encodeInSlices(
   changes: readonly DetailedChange[],
   withPrevious: boolean,
 ): Promise<Uint8Array> {
-  const parts = [encode(WatchResponse, head)];
+  const parts = [encode(schema.WatchResponse, head)];
   for (let at = 0; at < changes.length; at += eventsPerSlice) {
-    parts.push(encode(WatchResponse, { events: eventsOf(changes.slice(at, at + eventsPerSlice), withPrevious) }));
+    parts.push(
+      encode(schema.WatchResponse, { events: eventsOf(changes.slice(at, at + eventsPerSlice), withPrevious) }),
+    );
     await nextIteration();
   }
   return Buffer.concat(parts);

@@ -1,7 +1,7 @@
 import { defaultMaxWatches } from '@raft/kv/internal';
 import type { EtcdContext } from '../context.js';
 import { type Method, method } from '../method.js';
-import { WatchRequest, WatchResponse } from '../wire/schema.js';
+import { schema } from '../wire/schema.js';
 import { WatchHub } from './hub.js';
 import { WatchStream } from './stream.js';
 
@@ -12,8 +12,8 @@ export function watchMethods(context: EtcdContext): Method[] {
       name: 'Watch/Watch',
       paths: ['watch'],
       role: 'read',
-      request: WatchRequest,
-      response: WatchResponse,
+      request: schema.WatchRequest,
+      response: schema.WatchResponse,
       open: (stream) => new WatchStream(context, hub, stream),
     }),
   ];

@@ -1,11 +1,17 @@
 /** A 64-bit id that must be echoed exactly. It is a bigint only if it is not a safe integer. */
 export type Id = number | bigint;
 
-/** A message, or its protobuf encoding, which is copied into the output as it is. */
-export type Encodable<Message> = Partial<Message> | Uint8Array;
+/** The TypeScript types of the scalar fields. An `int` is an int64 that is rounded beyond 2^53. */
+interface Scalars {
+  int: number;
+  id: Id;
+  bool: boolean;
+  bytes: Uint8Array;
+  string: string;
+}
 
-/** An `int` is an int64 that is rounded beyond 2^53. A list of names is an enum. */
-export type FieldType = 'int' | 'id' | 'bool' | 'bytes' | 'string' | readonly string[] | (() => MessageType<unknown>);
+/** A list of names is an enum. */
+type FieldType = keyof Scalars | readonly string[] | (() => MessageType<unknown>);
 
 interface FieldOptions {
   readonly repeated?: boolean;
@@ -31,6 +37,37 @@ export interface MessageType<Message> {
 
 export type Fields = Record<string, unknown>;
 
+/** Defines the fields of one message. `Name` is the name of a message, which a field can have as its type. */
+type Table<Name> = Readonly<Record<string, readonly [number, keyof Scalars | readonly string[] | Name, FieldOptions?]>>;
+
+export type MessageTypes<Tables> = { readonly [Name in keyof Tables]: MessageType<Decoded<Tables, Name>> };
+
+/** The message that the codecs decode for the table `Name`. */
+export type Decoded<Tables, Name extends keyof Tables> = {
+  [Key in keyof Tables[Name]]: FieldValue<Tables, Tables[Name][Key]>;
+};
+
+type FieldValue<Tables, Row> = Row extends readonly [number, infer Type, ...infer Options]
+  ? Options extends [{ repeated: true }]
+    ? readonly NonNullable<Value<Tables, Type>>[]
+    : Value<Tables, Type> | (Options extends [{ oneof: true }] ? undefined : never)
+  : never;
+
+type Value<Tables, Type> = Type extends keyof Scalars
+  ? Scalars[Type]
+  : Type extends keyof Tables
+    ? Decoded<Tables, Type> | undefined
+    : number;
+
+/** A message that may omit fields at any depth, or its protobuf encoding, which is copied into the output as it is. */
+export type Encodable<Message> = { [Key in keyof Message]?: Message[Key] | Nested<Message[Key]> } | Uint8Array;
+
+type Nested<Type> = Type extends readonly (infer Item)[]
+  ? readonly Nested<Item>[]
+  : Type extends Fields
+    ? Encodable<Type>
+    : never;
+
 /** Limits the recursion of nested transactions. Each level takes two messages. */
 export const maxDepth = 64;
 /** Limits the objects that one request can allocate, because an empty element takes only two bytes. */
@@ -38,13 +75,25 @@ export const maxElements = 65_536;
 
 const noBytes = new Uint8Array(0);
 
-export function message<Message>(table: {
-  readonly [Name in keyof Message]-?: readonly [number, FieldType, FieldOptions?];
-}): MessageType<Message> {
-  const rows = Object.entries<readonly [number, FieldType, FieldOptions?]>(table);
-  const fields = rows.map(([name, [number, type, options]]): Field => {
+export function defineMessages<Tables extends Record<keyof Tables, Table<keyof Tables>>>(
+  tables: Tables,
+): MessageTypes<Tables> {
+  const types: Record<string, MessageType<unknown>> = {};
+  const resolve = (type: string | readonly string[]): FieldType => {
+    if (typeof type !== 'string' || !Object.hasOwn(tables, type)) return type as FieldType;
+    // Messages can contain each other, so this one may not exist yet.
+    let nested: MessageType<unknown> | undefined;
+    return () => (nested ??= types[type]!);
+  };
+  for (const [name, table] of Object.entries(tables as Record<string, Table<string>>))
+    types[name] = message(table, resolve);
+  return types as MessageTypes<Tables>;
+}
+
+function message(table: Table<string>, resolve: (type: string | readonly string[]) => FieldType): MessageType<unknown> {
+  const fields = Object.entries(table).map(([name, [number, type, options]]): Field => {
     const { repeated = false, oneof = false, json = name.replace(/[A-Z]/g, '_$&').toLowerCase() } = options ?? {};
-    return { name, number, type, repeated, oneof, json };
+    return { name, number, type: resolve(type), repeated, oneof, json };
   });
   const byNumber: Field[] = [];
   for (const field of fields) byNumber[field.number] = field;
@@ -56,7 +105,7 @@ export function message<Message>(table: {
     create() {
       const created = { ...defaults };
       for (const { name } of lists) created[name] = [];
-      return created as Message;
+      return created;
     },
   };
 }
