@@ -3,7 +3,7 @@ export { foreignOrigin } from './access.js';
 export type { ClusterMonitoring } from './cluster-source.js';
 export { hostOf } from './host.js';
 export { createInspector } from './inspector.js';
-export type { DroppedEntries, LocalReport } from './live/report.js';
+export type { AppReport, DroppedEntries, LiveNode, LiveReport, LocalReport } from './live/report.js';
 export { LiveStream } from './live/stream.js';
 export { isViewer } from './live/viewers.js';
 export { ClusterWatch } from './live/watch.js';

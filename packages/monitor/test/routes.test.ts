@@ -2,7 +2,7 @@ import type { NodeStatus } from '@raft/core';
 import { describeMembers } from '@raft/core/internal';
 import { describe, expect, it } from 'vitest';
 import { createHandler } from '../src/routes.js';
-import type { RouteOptions } from '../src/routes.js';
+import type { MonitorOptions } from '../src/options.js';
 import { describe as describeStatus } from '../src/status.js';
 import { listen, request } from './support.js';
 
@@ -28,7 +28,7 @@ const leading: NodeStatus = {
   peers: [{ id: '2', matchIndex: 7, nextIndex: 11, state: 'replicate', inflightMessages: 1, inflightBytes: 5 }],
 };
 
-async function serve(status: NodeStatus, options: RouteOptions = {}, notReady?: string): Promise<string> {
+async function serve(status: NodeStatus, options: MonitorOptions = {}, notReady?: string): Promise<string> {
   const source = {
     status: async () => ({ ...describeStatus(status, ''), members: describeMembers(status, status) }),
     address: async () => 'a:1',
@@ -108,7 +108,7 @@ describe('the status server', () => {
     expect((await get(server, '/status', 'POST'))[0]).toBe(405);
   });
 
-  async function ask(options: RouteOptions, headers: Record<string, string>, path = '/status'): Promise<string> {
+  async function ask(options: MonitorOptions, headers: Record<string, string>, path = '/status'): Promise<string> {
     const response = await request(await serve(leading, options), path, headers);
     const text = (await response.setEncoding('utf8').toArray()).join('');
     return `${response.statusCode} ${(JSON.parse(text) as { error?: string }).error ?? 'fine'}`;

@@ -1,67 +1,13 @@
 import type { KvStatus } from '@raft/kv';
 import type { StoreOverview } from '@raft/kv/internal';
+import type { LiveNode, LiveReport as MonitorReport } from '@raft/monitor/internal';
 
-/** One event from `/events`. This mirrors the type in `packages/monitor/src/live/report.ts`. */
-export interface LiveReport {
-  readonly clusterId: string;
-  /** The node that serves the page. Absent if `raft-cluster` serves it. */
-  readonly self?: string;
-  readonly nodes: readonly LiveNode[];
-  /** How many other clusters the serving node's discovery finds. Absent if none. */
-  readonly otherClusters?: number;
-  /** The condition that the serving node's discovery is waiting for. */
-  readonly waitingFor?: string;
-  /** Present if a member runs a definition with a `version`. */
-  readonly app?: AppReport;
-  /** The commands and queries on which the serving node has spent the most time, in descending order. */
-  readonly costliest?: readonly CallReport[];
-  /** Present if the serving node has stored the row changes of a command. */
-  readonly storesRows?: true;
-  /** The serving node's JavaScript heap, once it has been measured. */
-  readonly heap?: { readonly liveBytes: number; readonly limitBytes: number; readonly isHigh: boolean };
+export type { AppReport, LiveNode } from '@raft/monitor/internal';
+
+/** One event from `/events`. */
+export interface LiveReport extends MonitorReport {
   /** Present if the nodes run the key-value store. */
   readonly store?: StoreOverview;
-  /** Present if the server has the `rows` page. */
-  readonly showsRows?: true;
-  /** Present if names are left out, because the monitor has no tokens and the client is on another machine. */
-  readonly hidesNames?: true;
-  /** Present only under `raft-cluster`, whose page can also control the cluster. */
-  readonly local?: {
-    readonly processes: Readonly<Record<string, 'running' | 'paused' | 'ended'>>;
-    /** The nodes that are isolated from their peers. */
-    readonly isolated: readonly string[];
-    /** For each node, the range of entries that a leader most recently overwrote. */
-    readonly dropped: Readonly<Record<string, { readonly from: number; readonly to: number } | undefined>>;
-    /** Whether the nodes keep their data only in memory. */
-    readonly isVolatile?: boolean;
-    /** The generated write load, in writes per second. */
-    readonly load: number;
-  };
-}
-
-export interface AppReport extends Omit<NonNullable<KvStatus['stateMachineVersion']>, 'error'> {
-  /** Whether the rehearsal of the migration has failed. */
-  readonly hasFailed: boolean;
-  readonly tables: NonNullable<KvStatus['tables']>;
-}
-
-export interface CallReport {
-  readonly kind: 'command' | 'query';
-  readonly name: string;
-  readonly runs: number;
-  readonly totalMs: number;
-}
-
-export interface LiveNode {
-  readonly id: string;
-  /** With discovery, the member's `owner` or host name. */
-  readonly label?: string | undefined;
-  /** The node's most recent status. Absent until it first responds. */
-  readonly status?: Omit<KvStatus, 'id' | 'clusterId' | 'storeId' | 'version'>;
-  /** Whether the last status request timed out. */
-  readonly isSilent: boolean;
-  /** Why the status cannot be fetched even though the node may be running, for example because it has no service. */
-  readonly unavailable?: string;
 }
 
 /** If a node's status is unavailable but a peer in the latest term names it as the leader, returns that term. */

@@ -20,9 +20,7 @@ export interface LiveNode {
   readonly unavailable?: string | undefined;
 }
 
-/**
- * One event in the stream: the reporter's view of the cluster. The page declares the same type in `src/live/report.ts`.
- */
+/** One event in the stream: the reporter's view of the cluster. */
 export interface LiveReport {
   readonly clusterId: string;
   /** The reporting node; absent if the report comes from `raft-cluster`. */
@@ -63,7 +61,7 @@ export interface LocalReport {
   /** The entries that a leader most recently overwrote in each node's log. */
   readonly dropped: Readonly<Record<string, DroppedEntries | undefined>>;
   /** Whether the nodes keep their data only in memory. */
-  readonly isVolatile: boolean;
+  readonly isVolatile?: boolean;
   /** Writes per second that `raft-cluster` generates. */
   readonly load: number;
 }
