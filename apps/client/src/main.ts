@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { escapeControls, escapedOutputTo, exitOnSignalsAsPidOne, progressOn } from '@raft/cli/internal';
 import { runClient } from './cli.js';
-import type { ProgramContext } from './cli.js';
+import type { ProgramContext } from './commands/context.js';
 
 // Limit DNS timeouts. Node.js cannot exit during a lookup, which takes 10 seconds or more if a name server is down.
 process.env['RES_OPTIONS'] ??= 'timeout:2 attempts:2';

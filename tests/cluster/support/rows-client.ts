@@ -6,7 +6,7 @@ import { grpcTransport } from '@raft/transport-grpc';
 import { tcpTransport } from '@raft/transport-tcp';
 import { expect, onTestFinished } from 'vitest';
 import { runClient } from '../../../apps/client/src/cli.js';
-import type { ProgramContext } from '../../../apps/client/src/cli.js';
+import type { ProgramContext } from '../../../apps/client/src/commands/context.js';
 import { freeBasePort } from '../../support/ports.js';
 
 export interface Outcome {

@@ -1,6 +1,7 @@
 import { RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { UsageError } from '@raft/cli/internal';
+import type { CommandContext } from '../commands/context.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { openInput, stopSoonAfter, writeTimeoutMs } from '../input/import.js';
@@ -13,19 +14,15 @@ import { Outcomes } from './outcomes.js';
 import type { Outcome } from './outcomes.js';
 import { EntryReader, IncompleteError } from './reader.js';
 
-interface ImportContext {
-  /** Ends the import after the writes in flight. */
-  interrupted?(): AbortSignal;
-  progress?(line: string): void;
-  note?(text: string): void;
-}
-
-/** Imports entries in batches. An error says which of them were written, and how to resume. */
+/**
+ * Imports entries in batches. An interrupt ends the import after the writes in flight. An error says which entries were
+ * written, and how to resume.
+ */
 export async function importStore(
   { file, fromLine }: Extract<Request, { command: 'import' }>,
   client: Pick<KvClient, 'set' | 'delete'>,
   options: CommonOptions,
-  { interrupted, progress, note }: ImportContext,
+  { interrupted, progress, note }: Partial<CommandContext>,
 ): Promise<Result> {
   const signal = interrupted?.();
   const input = await openInput('import needs input: name a file', file, signal);

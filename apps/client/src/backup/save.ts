@@ -3,26 +3,19 @@ import { UsageError } from '@raft/cli/internal';
 import { type BackupOptions, RaftError, TimeoutError } from '@raft/core';
 import type { KvClient } from '@raft/kv';
 import { saveBackup } from '@raft/storage-common';
+import type { CommandContext } from '../commands/context.js';
 import type { CommonOptions } from '../flags/options.js';
 import type { Request } from '../flags/request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
-interface SaveContext {
-  interrupted?(): AbortSignal;
-  stdout(output: Uint8Array): void | Promise<void>;
-  note(text: string): void;
-  warn(text: string): void;
-  progress?(line: string): void;
-}
-
 /** Writes a backup to a file, or to stdout if the file is `-`. */
 export async function writeBackup(
   { file, stale }: Extract<Request, { command: 'backup' }>,
   client: KvClient,
   options: CommonOptions,
-  { interrupted, progress, stdout, note, warn }: SaveContext,
+  { interrupted, progress, stdout, note, warn }: CommandContext,
 ): Promise<Result> {
   await checkTarget(file);
   let [bytes, totalBytes] = [0, 0];

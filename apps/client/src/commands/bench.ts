@@ -1,5 +1,6 @@
 import type { KvClient } from '@raft/kv';
 import { exitCodes } from '../output/exit-codes.js';
+import type { CommandContext } from './context.js';
 import { runLoad } from './load.js';
 import type { LoadReport } from './load.js';
 import type { CommonOptions } from '../flags/options.js';
@@ -7,18 +8,12 @@ import type { BenchRequest } from '../flags/request.js';
 import { result } from '../output/result.js';
 import type { Result } from '../output/result.js';
 
-interface BenchContext {
-  /** Ends the benchmark early; it reports what it has measured. */
-  interrupted?(): AbortSignal;
-  /** Shows a progress line. Absent if stderr is not a terminal. */
-  progress?(line: string): void;
-}
-
+/** An interrupt ends the benchmark early, and it reports what it has measured. */
 export async function bench(
   request: BenchRequest,
   client: Pick<KvClient, 'get' | 'set'>,
   options: CommonOptions,
-  context: BenchContext,
+  context: Pick<CommandContext, 'interrupted' | 'progress'>,
 ): Promise<Result> {
   const report = await runLoad(
     request,

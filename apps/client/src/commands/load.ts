@@ -74,9 +74,32 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   };
   const keys = Array.from({ length: request.keys }, (_, at) => Buffer.from(`bench/${String(at).padStart(8, '0')}`));
   const value = Buffer.alloc(request.valueSize, 'raft');
-  const callers = Promise.all(
-    Array.from({ length: request.clients }, async () => call({ request, target, tally, keys, value })),
-  );
+
+  async function call(): Promise<void> {
+    let now = performance.now();
+    while (!tally.ended) {
+      const key = keys[tally.operations++ % keys.length] as Uint8Array;
+      const isRead = request.reads > 0 && Math.random() < request.reads;
+      const before = now;
+      const writes = isRead ? 0 : 1;
+      tally.writesInFlight += writes;
+      try {
+        await (isRead ? target.read(key) : target.write(key, value));
+        tally.writesInFlight -= writes;
+        now = performance.now();
+        // A histogram records integers from 1, here microseconds.
+        if (tally.measuring)
+          (isRead ? tally.reads : tally.writes).record(Math.max(1, Math.round((now - before) * 1000)));
+      } catch (error) {
+        tally.writesInFlight -= writes;
+        countError(tally, error);
+        await sleep(pauseAfterErrorMs);
+        now = performance.now();
+      }
+    }
+  }
+
+  const callers = Promise.all(Array.from({ length: request.clients }, call));
   if (!tally.measuring) {
     await sleep(request.warmUpMs, signal);
     tally.measuring = true;
@@ -99,37 +122,6 @@ export async function runLoad(request: BenchRequest, target: Target, options: Lo
   const unknown = (tally.errorCodes.get('RAFT_UNKNOWN_OUTCOME') ?? 0) + tally.writesInFlight;
   if (unknown > 0) tally.errorCodes.set('RAFT_UNKNOWN_OUTCOME', unknown);
   return report(request, tally, seconds);
-}
-
-interface Caller {
-  readonly request: BenchRequest;
-  readonly target: Target;
-  readonly tally: Tally;
-  readonly keys: readonly Uint8Array[];
-  readonly value: Uint8Array;
-}
-
-async function call({ request, target, tally, keys, value }: Caller): Promise<void> {
-  let now = performance.now();
-  while (!tally.ended) {
-    const key = keys[tally.operations++ % keys.length] as Uint8Array;
-    const isRead = request.reads > 0 && Math.random() < request.reads;
-    const before = now;
-    const writes = isRead ? 0 : 1;
-    tally.writesInFlight += writes;
-    try {
-      await (isRead ? target.read(key) : target.write(key, value));
-      tally.writesInFlight -= writes;
-      now = performance.now();
-      // A histogram records integers from 1, here microseconds.
-      if (tally.measuring) (isRead ? tally.reads : tally.writes).record(Math.max(1, Math.round((now - before) * 1000)));
-    } catch (error) {
-      tally.writesInFlight -= writes;
-      countError(tally, error);
-      await sleep(pauseAfterErrorMs);
-      now = performance.now();
-    }
-  }
 }
 
 function countError({ errorCodes, measuring }: Tally, error: unknown): void {

@@ -2,21 +2,14 @@ import { TimeoutError } from '@raft/core';
 import { onAbort } from '@raft/core/internal';
 import type { JobContext } from '@raft/core';
 import { formatDuration, invalidVariables } from '@raft/cli/internal';
-import type { Environment } from '@raft/cli/internal';
 import type { KvClient } from '@raft/kv';
 import type { LockRequest } from '../flags/lock-request.js';
 import { exitCodes, NotDoneError } from '../output/exit-codes.js';
 import { shown } from '../output/print.js';
 import type { Result } from '../output/result.js';
 import { CommandProcesses } from './command-processes.js';
+import type { CommandContext } from './context.js';
 import { exitCodeOfSignal } from './spawn-command.js';
-
-export interface LockContext {
-  readonly env: Environment;
-  readonly isPrompt?: boolean;
-  interrupted?(): AbortSignal;
-  note(text: string): void;
-}
 
 /** SIGUSR1 is missing because Node.js reserves it for its debugger. */
 const forwardedSignals: readonly NodeJS.Signals[] =
@@ -26,7 +19,7 @@ const forwardedSignals: readonly NodeJS.Signals[] =
 const reminderMs = 2000;
 
 /** Runs a command while holding a lock. Passes through the command's output and exit code. */
-export async function lock(request: LockRequest, client: KvClient, context: LockContext): Promise<Result> {
+export async function lock(request: LockRequest, client: KvClient, context: CommandContext): Promise<Result> {
   // Node.js cannot pass the original bytes on. This is not an error, because the command may not use the variable.
   for (const name of invalidVariables(context.env)) {
     context.note(`warning: ${name} is not valid UTF-8, so the command receives it with U+FFFD for the invalid bytes`);
@@ -99,7 +92,7 @@ async function supervise(
   processes: CommandProcesses,
   lost: AbortSignal,
   killAfterMs: number,
-  context: LockContext,
+  context: CommandContext,
 ): Promise<number> {
   let stopping: Promise<void> | undefined;
   const stop = (): void => void (stopping = processes.stop(killAfterMs).finally(() => processes.release()));

@@ -5,21 +5,14 @@ import type { CommonOptions } from '../flags/options.js';
 import { itemLine, jsonOf, shown } from '../output/print.js';
 import type { Request } from '../flags/request.js';
 import type { Result } from '../output/result.js';
-
-/** The environment of a command that prints results as they arrive, until the user interrupts it. */
-export interface StreamContext {
-  /** Resolves when the output has been written. */
-  stdout(output: string): void | Promise<void>;
-  /** Returns a signal that ends the command successfully. */
-  interrupted?(): AbortSignal;
-}
+import type { CommandContext } from './context.js';
 
 /** Prints a line for each change, until `limit` or an interrupt. */
 export async function watch(
   { select, from, limit }: Extract<Request, { command: 'watch' }>,
   client: Pick<KvClient, 'watch'>,
   options: CommonOptions,
-  context: StreamContext,
+  context: Pick<CommandContext, 'stdout' | 'interrupted'>,
 ): Promise<Result> {
   const signal = context.interrupted?.();
   const watching = client.watch(select, {

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { completionsOf, describeUnknownVariables, escapeControls, UsageError } from '@raft/cli/internal';
 import { runLine } from '../cli.js';
-import type { ProgramContext } from '../cli.js';
+import type { ProgramContext } from '../commands/context.js';
 import { Connections } from '../connection/connections.js';
 import { program } from '../flags/commands.js';
 import { exitCodes } from '../output/exit-codes.js';
