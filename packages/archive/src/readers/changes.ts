@@ -1,27 +1,11 @@
-import { AbortedError, type FunctionCall, type LogIndex } from '@raft/core';
+import { AbortedError, type FunctionCall } from '@raft/core';
 import { checkOptional, checkOptions } from '@raft/core/internal';
 import { checkDirectoryPath } from '@raft/storage-common/internal';
 import { openArchive } from '../files/catalog.js';
+import type { ChangeEvent } from './events.js';
 import { Feed } from './feed.js';
 import { toPoint, type Point } from './points.js';
 import { type AnyRows, Selection, type SelectionOptions } from './selection.js';
-
-/** A change of one row. `before` is absent for a new row, and `after` for a deleted one. Check `table` to narrow their type. */
-export type RowChange<Rows = AnyRows, Name extends keyof Rows = keyof Rows> = {
-  [Table in Name]: {
-    readonly table: Table;
-    readonly key: string;
-    /** The whole row. In a `migration` or a `gap`, or a call without `version`, it may have an earlier version's shape. */
-    readonly before?: Rows[Table];
-    readonly after?: Rows[Table];
-  };
-}[Name];
-
-/** What the log tells about a change before the oldest backup. `before` is present only if an earlier call has logged the row. */
-export type PartialChange<Rows = AnyRows, Name extends keyof Rows = keyof Rows> = RowChange<Rows, Name> & {
-  /** The properties that the call has changed, in place of `after`, if the row is unknown. A deletion has neither. */
-  readonly patch?: unknown;
-};
 
 /**
  * The `call` of an event, for `typeof stateMachine`: a command with its arguments, a command's name alone, or an alarm with its row's
@@ -37,35 +21,6 @@ export type ArchivedCall<StateMachine> = StateMachine extends () => {
       | readonly ['$alarm']
       | readonly ['$alarm', id: string]
   : readonly unknown[];
-
-export interface ChangeEvent<Rows = AnyRows, Name extends keyof Rows = keyof Rows, Call = readonly unknown[]> {
-  /** Store it together with the event's effects, and pass it as `after` to continue with the next event. */
-  readonly cursor: string;
-  readonly index: LogIndex;
-  /** Milliseconds since 1970: `this.now` of the call, or the time of the backup. */
-  readonly time: number;
-  /**
-   * - `initial`: the rows that existed at the start.
-   * - `call`: all changes of one call or alarm.
-   * - `migration`: the changes of a version switch.
-   * - `gap`: the combined changes of calls that the archive lacks, or of a restore.
-   * - `checkpoint`: no changes, but a newer cursor, so that the cursor of a quiet table does not expire.
-   */
-  readonly cause: 'initial' | 'call' | 'migration' | 'gap' | 'checkpoint';
-  /** True if the next event continues this `initial`, `migration` or `gap`. Until the last one, the rows mix two states. */
-  readonly more?: true;
-  /**
-   * `[name]`, or `[name, ...arguments]` for an alarm or a command in `logArguments`, if the call has at most 256 bytes. A call that an
-   * earlier release ran has that release's name and arguments, whatever its type says.
-   */
-  readonly call?: Call;
-  /** The version of the rows. Absent for a call between a switch and its `migration`, and for a call with `partial`. */
-  readonly version?: number;
-  /** Each `before` is that row's previous `after`. Only a call can have more than 1,000 changes. */
-  readonly changes: readonly RowChange<Rows, Name>[];
-  /** Replaces `changes` for a call before the oldest backup. You get such calls only if `since` is that early. */
-  readonly partial?: readonly PartialChange<Rows, Name>[];
-}
 
 export interface ChangesOptions<Rows = AnyRows, Name extends keyof Rows = keyof Rows> extends SelectionOptions<
   Rows,
