@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { custom } from '@raft/cli/internal';
@@ -45,15 +45,8 @@ export async function settleDirectory(
     return { directory: literal, note };
   }
   const [, path, left] = /^(.*?(^~[^/]*|\$\w+|\$\{\w+\})[^/]*)/.exec(directory) ?? [];
-  if (path !== undefined && !(await exists(path))) {
+  if (path !== undefined && !existsSync(path)) {
     throw new UsageError(`${name}: ${directory} contains ${left}, which was not expanded; use the full path`);
   }
   return { directory, note: undefined };
-}
-
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,5 +1,6 @@
+import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sendFailure } from '@raft/monitor/internal';
 import { parseAddress } from '@raft/cli/internal';
@@ -29,7 +30,15 @@ export async function openHttpServer(
     if (request.socket.destroyed) return;
     handler(request, response)?.catch((error: unknown) => sendFailure(response, error));
   });
-  await listen(server, host, port, address);
+  // Without `exclusive`, the workers of node:cluster would share the port, and probes would reach any of them.
+  server.listen({ host, port, exclusive: true });
+  await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
+    const what =
+      error.code === 'EADDRINUSE' ? 'is already in use; choose another port' : `cannot be bound: ${error.message}`;
+    throw listenError(`--http ${address} ${what}`, error);
+  });
+  // Later errors concern single connections, for example too many open files: only that connection is lost.
+  server.on('error', () => {});
   const bound = (server.address() as AddressInfo).port;
   return {
     address: `${address.slice(0, address.lastIndexOf(':'))}:${bound}`,
@@ -39,20 +48,4 @@ export async function openHttpServer(
         server.closeAllConnections();
       }),
   };
-}
-
-async function listen(server: Server, host: string, port: number, address: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      const what =
-        error.code === 'EADDRINUSE' ? 'is already in use; choose another port' : `cannot be bound: ${error.message}`;
-      reject(listenError(`--http ${address} ${what}`, error));
-    });
-    // Without `exclusive`, the workers of node:cluster would share the port, and probes would reach any of them.
-    server.listen({ host, port, exclusive: true }, () => {
-      // Later errors concern single connections, for example too many open files: only that connection is lost.
-      server.removeAllListeners('error').on('error', () => {});
-      resolve();
-    });
-  });
 }
