@@ -9,7 +9,7 @@ import { seed } from '../../../tests/support/seed.js';
 import { isLong } from '../../../tests/support/tier.js';
 import { applyCommand } from '../../kv/src/state-machine/commands.js';
 import { startLargeRead } from '../../kv/src/state-machine/etcd/evaluation.js';
-import { finish } from '../../kv/src/state-machine/etcd/steps.js';
+import { finish } from '../../core/src/serializer/slices.js';
 import { runQuery } from '../../kv/src/state-machine/queries.js';
 import { KvStore } from '../../kv/src/state-machine/store.js';
 import { encodeCommand, readable, Store } from '../../kv/test/store/store.js';

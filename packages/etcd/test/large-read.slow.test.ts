@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Budget } from '../../kv/src/state-machine/etcd/budget.js';
 import { applyCommand } from '../../kv/src/state-machine/commands.js';
 import { startLargeRead } from '../../kv/src/state-machine/etcd/evaluation.js';
-import { finish } from '../../kv/src/state-machine/etcd/steps.js';
+import { finish } from '../../core/src/serializer/slices.js';
 import { KvStore } from '../../kv/src/state-machine/store.js';
 import { encodeEtcd } from '../src/kv/commands.js';
 import { LargeJobs } from '../src/large-jobs.js';

@@ -1,6 +1,6 @@
 // Conversions between bytes, UTF-8 text and binary strings (latin1, one character per byte), which sort in byte order.
 import { InvalidArgumentError } from '@raft/core';
-import { wrongType } from '@raft/core/internal';
+import { fromBinaryText, toBinaryText, wrongType } from '@raft/core/internal';
 
 /** Bytes, or a string that is taken as UTF-8. A key or name must not contain a lone surrogate. */
 export type Bytes = Uint8Array | string;
@@ -63,20 +63,11 @@ const { latin1Slice } = (Buffer?.prototype ?? {}) as {
 
 /** Reads the bytes from `start` to `end`, or all of them. */
 export function toBinary(bytes: Uint8Array, start: number = 0, end: number = bytes.length): string {
-  if (latin1Slice !== undefined) return latin1Slice.call(bytes, start, end);
-  let binary = '';
-  // Convert in chunks, because engines limit the number of arguments per call.
-  for (let at = start; at < end; at += 4096) {
-    binary += String.fromCharCode(...bytes.subarray(at, Math.min(at + 4096, end)));
-  }
-  return binary;
+  return latin1Slice === undefined ? toBinaryText(bytes.subarray(start, end)) : latin1Slice.call(bytes, start, end);
 }
 
 export function fromBinary(binary: string): Uint8Array {
-  if (Buffer !== undefined) return Buffer.from(binary, 'latin1');
-  const bytes = new Uint8Array(binary.length);
-  writeBinary(bytes, binary, 0);
-  return bytes;
+  return Buffer === undefined ? fromBinaryText(binary) : Buffer.from(binary, 'latin1');
 }
 
 export function writeBinary(out: Uint8Array, binary: string, at: number): void {

@@ -36,12 +36,16 @@ function listen(signal: AbortSignal): Listener {
   return listener;
 }
 
-/** Settles like `promise`, but rejects with the signal's reason as soon as it aborts. */
-export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+/** Settles like `promise`, but rejects as soon as the signal aborts: with its reason, unless `errorOf` is given. */
+export function abortable<T>(
+  promise: Promise<T>,
+  signal: AbortSignal | undefined,
+  errorOf: (signal: AbortSignal) => unknown = ({ reason }) => reason,
+): Promise<T> {
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(signal.reason);
-    void promise.then(resolve, reject).then(onAbort(signal, () => reject(signal.reason)));
+    if (signal.aborted) reject(errorOf(signal));
+    void promise.then(resolve, reject).then(onAbort(signal, () => reject(errorOf(signal))));
   });
 }
 

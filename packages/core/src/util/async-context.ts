@@ -4,13 +4,9 @@
 /** Calls `task` in a captured async context. */
 export type InContext = <Result>(task: () => Result) => Result;
 
-interface AsyncHooks {
-  readonly AsyncResource: new (type: string) => { runInAsyncScope: InContext };
-}
-
-const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
+const { process } = globalThis as Partial<typeof globalThis>;
 /** Undefined in a browser, which has no async context. */
-const hooks = process?.getBuiltinModule?.('node:async_hooks') as AsyncHooks | undefined;
+const hooks = process?.getBuiltinModule?.('node:async_hooks');
 
 export function captureContext(): InContext {
   const resource = hooks && new hooks.AsyncResource('Raft');

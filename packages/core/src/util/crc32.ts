@@ -16,14 +16,12 @@ function makeTables(count: number): Uint32Array[] {
   return made;
 }
 
-type Checksum = (bytes: Uint8Array, previous: number) => number;
-
 // `process` is undefined in browsers.
-const { process } = globalThis as { process?: { getBuiltinModule?(name: 'zlib'): { crc32?: Checksum } | undefined } };
+const { process } = globalThis as Partial<typeof globalThis>;
 
 /** Minimum length at which the native implementation, about five times as fast, outweighs its call overhead. */
 const NATIVE_FROM_BYTES = 512;
-let native: Checksum | undefined;
+let native: typeof portableCrc32 | undefined;
 
 /**
  *

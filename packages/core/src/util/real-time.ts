@@ -37,7 +37,8 @@ interface Host {
     { onmessage: unknown; postMessage(data: unknown): void }
   >;
   readonly performance: { now(): number };
-  readonly process?: { readonly nextTick?: Schedule; getBuiltinModule?(name: string): unknown };
+  /** Undefined in a browser. */
+  readonly process?: Partial<NodeJS.Process>;
 }
 
 /** The `scheduler` of `node:timers/promises`. */
@@ -48,17 +49,6 @@ interface Scheduler {
 
 const host = globalThis as unknown as Host;
 
-interface Builtins {
-  readonly 'node:perf_hooks': Pick<Host, 'performance'>;
-  readonly 'node:timers/promises': { readonly scheduler?: Scheduler };
-  readonly 'node:vm': { runInNewContext(code: string): () => number };
-}
-
-/** Returns undefined in a browser. */
-function builtin<Name extends keyof Builtins>(name: Name): Builtins[Name] | undefined {
-  return host.process?.getBuiltinModule?.(name) as Builtins[Name] | undefined;
-}
-
 /** The fakes of Vitest, Jest and Sinon have a `clock`, and those of `node:test` have other names. */
 function isFake(timer: (...args: never[]) => unknown, name: string): boolean {
   return 'clock' in timer || timer.name !== name;
@@ -66,7 +56,7 @@ function isFake(timer: (...args: never[]) => unknown, name: string): boolean {
 
 /** Fake timers replace the functions of `node:timers` too, but not the methods of the scheduler's class. */
 function realScheduler(): Scheduler | undefined {
-  const scheduler = builtin('node:timers/promises')?.scheduler;
+  const scheduler = host.process?.getBuiltinModule?.('node:timers/promises')?.scheduler;
   const methods = scheduler && (Object.getPrototypeOf(scheduler) as Partial<Scheduler>);
   if (methods?.wait === undefined || methods.yield === undefined) return undefined;
   return { wait: methods.wait.bind(scheduler), yield: methods.yield.bind(scheduler) };
@@ -129,10 +119,10 @@ function findNextTick(): Schedule {
 function findWallNow(): () => number {
   if (Function.prototype.toString.call(Date.now).includes('[native code]')) return Date.now;
   // A new context has its own, untouched `Date`.
-  return builtin('node:vm')?.runInNewContext('Date.now') ?? Date.now;
+  return host.process?.getBuiltinModule?.('node:vm')?.runInNewContext('Date.now') ?? Date.now;
 }
 
-const { performance } = builtin('node:perf_hooks') ?? host;
+const { performance } = host.process?.getBuiltinModule?.('node:perf_hooks') ?? host;
 
 export const realTime: RealTime = {
   now: performance.now.bind(performance),

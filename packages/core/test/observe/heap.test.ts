@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LiveSize, oldGenerationLimit, watchHeap } from '../../src/node/instruments/heap.js';
+import { oldGenerationLimit } from '../../src/node/instruments/heap-limit.js';
+import { LiveSize, watchHeap } from '../../src/node/instruments/heap.js';
 
 const MiB = 2 ** 20;
 

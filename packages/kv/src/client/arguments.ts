@@ -14,8 +14,8 @@ export class Arguments {
     this.#limits = limits;
   }
 
-  key(key: Bytes, name: string = 'key'): Uint8Array {
-    const bytes = toBytes(checkBytes(name, key));
+  key(key: Bytes): Uint8Array {
+    const bytes = toBytes(checkBytes('key', key));
     checkKeyBytes(bytes.length, this.#limits);
     return bytes;
   }

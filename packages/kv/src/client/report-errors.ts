@@ -1,5 +1,5 @@
 import type { Logger } from '@raft/core';
-import { forLog, guard, logFailure } from '@raft/core/internal';
+import { attempt, forLog, guard, logFailure } from '@raft/core/internal';
 
 /**
  * Returns the function that reports the errors of a background task: the application's `onError`, or else a warning
@@ -17,9 +17,5 @@ export function errorReporter(
 
 /** An application can throw anything, including an object that cannot be converted to a string. */
 function describe(error: unknown): string {
-  try {
-    return String(error);
-  } catch {
-    return Object.prototype.toString.call(error);
-  }
+  return attempt(() => String(error)) ?? Object.prototype.toString.call(error);
 }

@@ -1,5 +1,5 @@
 import { AbortedError } from '@raft/core';
-import { onAbort } from '@raft/core/internal';
+import { abortable, onAbort } from '@raft/core/internal';
 
 export { LinkedController } from '@raft/service/internal';
 
@@ -14,10 +14,5 @@ export function whenAborted(signal: AbortSignal): Promise<void> {
 
 /** Settles like `promise`, but rejects with `RAFT_ABORTED` as soon as the signal aborts. */
 export function unlessAborted<Value>(promise: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
-  if (signal === undefined) return promise;
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(abortedError(signal));
-    const stopListening = onAbort(signal, () => reject(abortedError(signal)));
-    void promise.then(resolve, reject).then(stopListening);
-  });
+  return abortable(promise, signal, abortedError);
 }

@@ -1,7 +1,7 @@
 // The records of cron jobs and of `once`, stored as JSON in ordinary keys. Times are milliseconds since the epoch, on
 // the clock of the instance that wrote them.
 import type { Clock } from '@raft/core';
-import { describeThrown, forLog, isError, isInstance } from '@raft/core/internal';
+import { attempt, describeThrown, forLog, isError, isInstance } from '@raft/core/internal';
 
 /** Precedes a cron job's name in its lock and in its key. */
 export const cronPrefix = '__cron/';
@@ -120,13 +120,7 @@ export function decodeOnceRecord(value: Uint8Array): OnceRecord | undefined {
   return isOnceRecord(record) ? (record as OnceRecord) : undefined;
 }
 
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
+const parse = (text: string): unknown => attempt(() => JSON.parse(text));
 
 type Check = (value: unknown) => boolean;
 

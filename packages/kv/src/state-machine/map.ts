@@ -127,8 +127,8 @@ export class KvMap {
   }
 
   /** Returns a cursor at the start of the range. It does not stop at the end. */
-  cursorAt(range: KeyRange): Cursor {
-    return this.#seekFirst(range);
+  cursorAt(keys: KeySelection): Cursor {
+    return this.seek('start' in keys ? fromBinary(keys.start) : keys);
   }
 
   /** For each bound of a range, returns the number of keys between the lowest bound and it. Undefined is above all keys. */
@@ -147,14 +147,14 @@ export class KvMap {
   }
 
   count(keys: KeySelection): number {
-    return this.#seekFirst(keys).countBefore(this.#seekPast(keys));
+    return this.cursorAt(keys).countBefore(this.#seekPast(keys));
   }
 
   /** Returns the handles of the keys, in key order. */
   handlesOf(keys: KeySelection): Int32Array {
     // This check skips whole leaves of tombstones, so deleting the same keys again is cheap.
     if (this.tombstones > 0 && this.count(keys) === 0) return new Int32Array(0);
-    return this.#seekFirst(keys).handlesBefore(this.#seekPast(keys));
+    return this.cursorAt(keys).handlesBefore(this.#seekPast(keys));
   }
 
   /** Whether the key in `bytes[start, end)` sorts after every key in the map. */
@@ -186,7 +186,7 @@ export class KvMap {
    */
   markDeleted(handles: Int32Array, keys: KeySelection | undefined): void {
     this.#tombstones.add(handles, this.#arena.highestHandle);
-    if (keys !== undefined) this.#seekFirst(keys).noteDeletedBefore(this.#seekPast(keys));
+    if (keys !== undefined) this.cursorAt(keys).noteDeletedBefore(this.#seekPast(keys));
   }
 
   delete(stored: Stored): void {
@@ -223,10 +223,6 @@ export class KvMap {
       generation: () => this.#generation,
       closed: (closed) => void (this.#views = this.#views.filter((other) => other !== closed)),
     };
-  }
-
-  #seekFirst(keys: KeySelection): Cursor {
-    return this.seek('start' in keys ? fromBinary(keys.start) : keys);
   }
 
   /** Returns a cursor after the keys, or undefined if no key can sort after them. */

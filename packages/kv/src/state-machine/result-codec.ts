@@ -1,9 +1,9 @@
 import type { Codec } from '@raft/core';
 import { DecodeError, kvV1 } from '@raft/proto';
 import { decodeMessage } from '@raft/proto/internal';
-import { detached, encodeResponse } from '@raft/service/internal';
-import { decodeResponse, encodeResult, encodeSetResult } from '../wire/response.js';
-import type { StoreResult, KvValue } from '../types.js';
+import { encodeResponse } from '@raft/service/internal';
+import { decodeResponse, detachedValue, encodeResult, encodeSetResult } from '../wire/response.js';
+import type { StoreResult } from '../types.js';
 
 /** No Response starts with this byte, because 0 is not a field number. */
 const doneByte = 0;
@@ -42,9 +42,11 @@ function decode(bytes: Uint8Array): StoreResult {
     case 'revokeLease':
       return response;
     case 'compareAndSet':
-      return response.swapped ? response : { ...response, current: copyOf(response.current) };
+      return response.swapped ? response : { ...response, current: detachedValue(response.current) };
     case 'transaction': {
-      const results = response.results.map((one) => (one.type === 'get' ? { ...one, found: copyOf(one.found) } : one));
+      const results = response.results.map((one) =>
+        one.type === 'get' ? { ...one, found: detachedValue(one.found) } : one,
+      );
       return { ...response, results };
     }
     default:
@@ -58,9 +60,4 @@ function decodeRejection(bytes: Uint8Array): StoreResult {
     throw new DecodeError('malformed result: unexpected type error');
   }
   return { type: 'rejected', code, message: message ?? '' };
-}
-
-/** A decoded value is a view of the session table, and would otherwise keep the whole table in memory. */
-function copyOf(found: KvValue | undefined): KvValue | undefined {
-  return found && { ...found, value: detached(found.value) };
 }

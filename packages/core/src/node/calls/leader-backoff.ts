@@ -1,9 +1,6 @@
-import type { NodeId, Term } from '../../types.js';
+import type { Raft } from '../../consensus/raft.js';
 
-interface Leadership {
-  readonly leaderId: NodeId | undefined;
-  readonly term: Term;
-}
+type Leadership = Pick<Raft, 'leaderId' | 'term'>;
 
 /** Delays requests to a leader that has just rejected one. A new leader can be contacted immediately. */
 export class LeaderBackoff {

@@ -1,5 +1,6 @@
 import type { Logger } from '../../logger.js';
 import { realTime } from '../../util/real-time.js';
+import { containerBytesOf, MIN_DEFAULT_OLD_MIB, oldGenerationLimit } from './heap-limit.js';
 
 /** The old generation of this thread's JavaScript heap. V8 ends the thread when its live data exceeds the limit. */
 export interface HeapUsage {
@@ -10,36 +11,6 @@ export interface HeapUsage {
   readonly isHigh: boolean;
 }
 
-interface Collection {
-  readonly startTime: number;
-  readonly duration: number;
-  readonly detail: { readonly kind: number };
-}
-
-interface Builtins {
-  readonly 'node:v8': {
-    getHeapStatistics(): { heap_size_limit: number };
-    getHeapSpaceStatistics(): { space_name: string; space_used_size: number }[];
-  };
-  readonly 'node:perf_hooks': {
-    readonly constants: { readonly NODE_PERFORMANCE_GC_MAJOR: number };
-    readonly PerformanceObserver: new (listener: (list: { getEntries(): Collection[] }) => void) => {
-      observe(options: { type: 'gc' }): void;
-      disconnect(): void;
-    };
-  };
-  readonly 'node:os': { totalmem(): number };
-  readonly 'node:worker_threads': { readonly resourceLimits: { readonly maxYoungGenerationSizeMb?: number } };
-}
-
-interface Process {
-  readonly versions?: Readonly<Record<string, string>>;
-  readonly execArgv?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-  constrainedMemory(): number | undefined;
-  getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
-}
-
 const MiB = 2 ** 20;
 /** V8 collects when half of the free space is used, so the first measurement above 70% is at about 85% or less. */
 const HIGH_SHARE = 0.7;
@@ -47,10 +18,6 @@ const NORMAL_SHARE = 0.6;
 /** About the fastest rate at which a thread can add garbage to the old generation. */
 const GARBAGE_BYTES_PER_MS = MiB;
 const CONFIRM_MS = 5000;
-/** The largest young generation that V8 chooses without a flag. */
-const MAX_DEFAULT_YOUNG_MIB = 192;
-/** The smallest old generation that V8 chooses without a flag. */
-const MIN_DEFAULT_OLD_MIB = 256;
 
 /** All nodes in a thread share its heap, so they share one observer. Of the watchers with the same key, only one logs. */
 const watchers = new Map<unknown, Set<{ readonly logger: Logger }>>();
@@ -80,15 +47,12 @@ export function watchHeap(key: unknown, logger: Logger): () => void {
   };
 }
 
-function nodeProcess(): Process | undefined {
-  const { process } = globalThis as { process?: Process };
+function nodeProcess(): NodeJS.Process | undefined {
+  const { process } = globalThis as Partial<typeof globalThis>;
   // Bun and Deno imitate these modules, but their collections and limits are not those of Node.js.
-  const { node, bun, deno } = process?.versions ?? {};
+  const { node, bun, deno }: NodeJS.Dict<string> = process?.versions ?? {};
   return process?.getBuiltinModule && node !== undefined && (bun ?? deno) === undefined ? process : undefined;
 }
-
-/** Without a container, Node.js reports 0 or 2^64, depending on the platform. */
-const containerBytesOf = (process: Process): number => process.constrainedMemory() || Infinity;
 
 /**
  * V8 collects too rarely in a heap that is larger than its container, so even a lower threshold for `heap_high` would not be
@@ -119,7 +83,9 @@ function observe(): (() => void) | undefined {
   const limitBytes = oldGenerationLimit(process);
   const live = new LiveSize(limitBytes);
   const observer = new PerformanceObserver((list) => {
-    const major = list.getEntries().findLast(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR);
+    const major = list
+      .getEntries()
+      .findLast((entry) => Reflect.get(entry, 'detail').kind === constants.NODE_PERFORMANCE_GC_MAJOR);
     if (major === undefined) return;
     const spaces = v8.getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('new_'));
     const usedBytes = spaces.reduce((bytes, space) => bytes + space.space_used_size, 0);
@@ -153,30 +119,6 @@ export class LiveSize {
     }
     return (this.#bytes = Math.min(usedBytes, Math.max(this.#bytes, atLeastBytes)));
   }
-}
-
-/** V8 reports only the sum of both generations' limits, and in a small heap the young one can be the larger part. */
-export function oldGenerationLimit(process: Process): number {
-  const flags = [process.env?.['NODE_OPTIONS'], ...(process.execArgv ?? [])].join(' ').replaceAll('_', '-');
-  const flag = (name: string): number =>
-    Number([...flags.matchAll(new RegExp(`-max-${name}="?([\\d.]+)`, 'g'))].at(-1)?.[1] ?? 0);
-  const totalMiB = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / MiB;
-  // The main thread does not report its default.
-  const { maxYoungGenerationSizeMb = 0 } = process.getBuiltinModule('node:worker_threads').resourceLimits;
-  // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
-  const youngMiB = 3 * 2 ** Math.ceil(Math.log2(flag('semi-space-size') || maxYoungGenerationSizeMb / 3));
-  const memoryMiB = Math.min(process.getBuiltinModule('node:os').totalmem(), containerBytesOf(process)) / MiB;
-  // The default young generation depends on the version of V8, but the old one is always half of the memory, within limits.
-  const defaultMiB = Math.min(Math.max(memoryMiB / 2, MIN_DEFAULT_OLD_MIB), totalMiB > 4096 ? 4096 : 2048);
-  const candidates = [
-    (memoryMiB * flag('old-space-size-percentage')) / 100,
-    flag('old-space-size'),
-    youngMiB > 0 ? totalMiB - youngMiB : defaultMiB,
-  ];
-  // An application may have changed NODE_OPTIONS for its child processes, so a flag has to fit the total.
-  const fits = (oldMiB: number): boolean =>
-    oldMiB > 0 && oldMiB < totalMiB && totalMiB - oldMiB <= Math.max(youngMiB, MAX_DEFAULT_YOUNG_MIB);
-  return MiB * Math.floor(candidates.find(fits) ?? totalMiB);
 }
 
 function record(liveBytes: number, limitBytes: number): void {

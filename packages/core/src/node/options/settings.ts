@@ -57,11 +57,7 @@ function checkRange(name: string, value: unknown): void {
   throw new InvalidArgumentError(`${name} must be between ${min} and ${max} at runtime, not ${numbers.join('-')}`);
 }
 
-export function withSettings(options: Options, changes: Partial<NodeSettings>): Options {
-  return { ...options, ...givenOf(changes) };
-}
-
-function givenOf(changes: Partial<NodeSettings>): Partial<NodeSettings> {
+export function givenOf(changes: Partial<NodeSettings>): Partial<NodeSettings> {
   return Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
 }
 

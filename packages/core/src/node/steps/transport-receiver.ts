@@ -12,11 +12,8 @@ interface ReceiverHost {
   /** A connection to or from the peer has closed or opened. */
   readonly linkChanged: (peer: NodeId) => void;
   readonly copyDetected: (address: Address) => void;
-}
-
-interface OwnIdentity {
   readonly storeId: string;
-  readonly commandVersion?: number | undefined;
+  readonly commandVersion: number | undefined;
 }
 
 /**
@@ -26,8 +23,7 @@ interface OwnIdentity {
 export function transportReceiver(
   raft: Raft,
   steps: StepScheduler,
-  { receive, linkChanged, copyDetected }: ReceiverHost,
-  { storeId, commandVersion = 0 }: OwnIdentity,
+  { receive, linkChanged, copyDetected, storeId, commandVersion = 0 }: ReceiverHost,
   logger: Logger,
 ): Receiver {
   return {

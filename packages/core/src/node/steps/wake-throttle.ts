@@ -45,7 +45,7 @@ class SlotPool {
 
   assign(): void {
     while (this.campaigns < this.#maxCampaigns && this.awake < this.#maxAwake) {
-      const group = firstOf(this.#urgent) ?? firstOf(this.#waiting);
+      const [group] = this.#urgent.size > 0 ? this.#urgent : this.#waiting;
       if (group === undefined) return;
       this.withdraw(group);
       this.campaigns++;
@@ -53,11 +53,6 @@ class SlotPool {
       group.granted();
     }
   }
-}
-
-function firstOf<T>(set: ReadonlySet<T>): T | undefined {
-  const [first] = set;
-  return first;
 }
 
 interface ProcessPools {

@@ -1,4 +1,4 @@
-import { AbortedError, type CallOptions, type LogIndex, RaftError } from '@raft/core';
+import { AbortedError, type CallOptions, type LogIndex, RaftError, TimeoutError } from '@raft/core';
 import {
   callOptionNames,
   checkInteger,
@@ -7,6 +7,7 @@ import {
   fromDecimal,
   guard,
   noOptions,
+  onAbort,
 } from '@raft/core/internal';
 import { checkCall, type Dispatcher, type History } from '@raft/service/internal';
 import { type Bytes, checkBytes, toBinary, toBytes } from '../../bytes.js';
@@ -14,7 +15,6 @@ import type { KvChange } from '../../types.js';
 import type { KeyValueResponse } from '../../wire/response.js';
 import { applyChange, difference, type Items, type MirrorItem } from './mirror-items.js';
 import { isGap, type ListPage, MirrorLoader } from './mirror-loader.js';
-import { MirrorWaits } from './mirror-waits.js';
 import { errorReporter } from '../report-errors.js';
 import { abortedError, LinkedController, unlessAborted } from '../signals.js';
 import type { WatchCursor } from '../watches/watch-cursor.js';
@@ -85,7 +85,8 @@ export class Mirror implements KvMirror {
   readonly #notify: (changes: readonly KvChange[]) => void;
   readonly #report: (error: unknown) => void;
   readonly #stop: LinkedController;
-  readonly #waits: MirrorWaits;
+  /** The pending `waitFor` calls. */
+  readonly #waiters = new Set<{ readonly revision: LogIndex; readonly resolve: () => void }>();
   readonly #prepare: Prepare | undefined;
   readonly #retriesOpening: boolean;
   #items: Items = new Map();
@@ -115,7 +116,6 @@ export class Mirror implements KvMirror {
     this.#notify = guard((changes) => onChange?.call(options, changes), this.#report);
     this.#stop = new LinkedController(signal);
     this.#loader = new MirrorLoader(dispatcher, prefix, listPage, timeoutMs, this.signal);
-    this.#waits = new MirrorWaits(dispatcher.options.clock, this.signal);
   }
 
   /** Resolves once the copy is complete. */
@@ -171,7 +171,25 @@ export class Mirror implements KvMirror {
     const { signal, timeoutMs = this.#dispatcher.options.timeoutMs } = checkCall('waitFor', options, callOptionNames);
     for (const each of [this.signal, signal]) if (each?.aborted === true) throw abortedError(each);
     if (this.#history?.isCurrent === true && revision <= this.#revision) return;
-    await this.#waits.wait(revision, timeoutMs, signal, (ended) => this.#probe(revision, timeoutMs, ended));
+    const { clock } = this.#dispatcher.options;
+    const ended = new LinkedController(this.signal, signal);
+    const { promise: done, resolve, reject } = Promise.withResolvers<void>();
+    const waiter = { revision, resolve };
+    this.#waiters.add(waiter);
+    const timer = clock.setTimer(clock.now() + timeoutMs, () =>
+      reject(new TimeoutError(`the mirror did not reach revision ${revision} within ${timeoutMs} ms`)),
+    );
+    const stopListening = onAbort(ended.signal, () => reject(abortedError(ended.signal)));
+    this.#probe(revision, timeoutMs, ended.signal).catch(reject);
+    try {
+      await done;
+    } finally {
+      this.#waiters.delete(waiter);
+      timer.cancel();
+      stopListening();
+      ended.unlink();
+      ended.abort(null);
+    }
   }
 
   /** The watch is silent while no key with the prefix changes, so ask whether the contents are current already. */
@@ -230,7 +248,8 @@ export class Mirror implements KvMirror {
   #advance(through: LogIndex): void {
     if (this.signal.aborted) return;
     this.#revision = Math.max(this.#revision, through);
-    if (this.#history?.isCurrent === true) this.#waits.reached(this.#revision);
+    if (this.#history?.isCurrent !== true) return;
+    for (const waiter of this.#waiters) if (waiter.revision <= this.#revision) waiter.resolve();
   }
 
   #replace(items: Items, watch: WatchCursor): void {

@@ -4,7 +4,7 @@ import { Arena } from './arena.js';
 import { type Cursor, OrderedIndex } from './ordered-index.js';
 import type { Handle, Metadata, Pair, Stored } from './record.js';
 
-/** What a frozen map needs from the live one. All of it includes the records that have tombstones. */
+/** What a frozen map or a view needs from the live map. All of it includes the records that have tombstones. */
 export interface LiveMap {
   at(handle: Handle): Stored;
   find(bytes: Uint8Array, start: number, end: number): Stored | undefined;

@@ -1,20 +1,12 @@
 import type { LogIndex } from '@raft/core';
 import { Arena } from './arena.js';
-import { type Cursor, OrderedIndex } from './ordered-index.js';
+import type { LiveMap } from './frozen-map.js';
+import { OrderedIndex } from './ordered-index.js';
 import { PagedArray } from './paged-array.js';
 import type { Handle, Stored } from './record.js';
 
 /** Bounds the work of one `read`, even if it only skips keys that were added after the view was taken. */
 const maxStepsPerRead = 4096;
-
-/** What a view needs from its map. */
-interface ViewSource {
-  /** The cursor includes the records that have tombstones. */
-  seek(lowestKey: Uint8Array): Cursor;
-  /** Whether the record had a tombstone when the view was taken. Not for newer records, which may reuse a handle. */
-  wasDeleted(stored: Stored): boolean;
-  closed(view: MapView): void;
-}
 
 /**
  * Reads the map as it was at one revision, once and in key order, while the map keeps changing.
@@ -27,7 +19,7 @@ export class MapView {
   /** The number of keys in the view. */
   readonly size: number;
   readonly #revision: LogIndex;
-  readonly #source: ViewSource;
+  readonly #source: LiveMap;
   readonly #saved = new Arena();
   readonly #savedOrder = new OrderedIndex(this.#saved);
   /** For each saved copy, the handle that the record had in the map. */
@@ -36,7 +28,7 @@ export class MapView {
   #position: Uint8Array = new Uint8Array(0);
   #remaining: number;
 
-  constructor(source: ViewSource, size: number, revision: LogIndex) {
+  constructor(source: LiveMap, size: number, revision: LogIndex) {
     this.size = size;
     this.#remaining = size;
     this.#revision = revision;

@@ -1,4 +1,5 @@
 import type { LogIndex } from '@raft/core';
+import { finish } from '@raft/core/internal';
 import { toBinary } from '../../bytes.js';
 import type { Pair } from '../arena/record.js';
 import { compareSpans, copySpan } from '../arena/spans.js';
@@ -16,7 +17,7 @@ import {
 import { contains, type Item, KeyView, rangeOf } from './key-view.js';
 import { countOf, itemsOf, keyValueOf, readRange } from './range.js';
 import { frozenState, liveState, type ReadState, revisionOf } from './read-state.js';
-import { finish, type Steps } from './steps.js';
+import { type Steps } from './steps.js';
 import {
   CompareResult,
   CompareTarget,

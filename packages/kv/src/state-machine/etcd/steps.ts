@@ -3,14 +3,6 @@ import type { Budget } from './budget.js';
 /** Work that yields wherever its caller may let the event loop run. */
 export type Steps<Result> = Generator<undefined, Result, void>;
 
-/** Runs all steps without a pause. */
-export function finish<Result>(steps: Iterator<void, Result, void>): Result {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
-}
-
 /** A stable merge sort that can pause, which the built-in sort cannot. It overwrites `items`. */
 export function* sortInSteps<Item>(
   items: Item[],

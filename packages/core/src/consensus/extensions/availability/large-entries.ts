@@ -8,7 +8,7 @@ import { stamp } from '../safety/cluster-uuid.js';
 import { versionsFor } from '../safety/command-version.js';
 
 // An entry cannot be split, so one that exceeds a transport limit blocks all later entries. Only the host can measure a
-// message, in `node/commands/size-limits.ts`, and it chooses the remedy in `node/commands/oversized-entries.ts`.
+// message, in `node/commands/size-limits.ts`, and it chooses the remedy in `node/steps/driver.ts`.
 
 /**
  * Returns the message that would carry only this command to a member: an AppendEntries from the leader, or a Propose from

@@ -5,16 +5,12 @@ export interface Hash {
   digest(encoding: 'hex'): string;
 }
 
-const host = globalThis as {
-  process?: { getBuiltinModule?(name: 'crypto'): { createHash(algorithm: string): Hash } | undefined };
-};
-
 /** False in a browser. */
-export const canHash = (): boolean => host.process?.getBuiltinModule !== undefined;
+export const canHash = (): boolean => globalThis.process?.getBuiltinModule !== undefined;
 
 /** Loads the module at run time, so that this package still loads in a browser. */
 export function createHash(): Hash {
-  const hash = host.process?.getBuiltinModule?.('crypto')?.createHash('sha256');
+  const hash = globalThis.process?.getBuiltinModule?.('crypto')?.createHash('sha256');
   if (hash === undefined)
     throw new InvalidArgumentError('cannot compute a digest: the node:crypto module is not available');
   return hash;

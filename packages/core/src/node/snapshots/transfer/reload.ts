@@ -1,26 +1,14 @@
-import type { Raft } from '../../../consensus/raft.js';
 import { AbortedError, InvalidArgumentError, OverloadedError, TimeoutError } from '../../../errors.js';
-import type { Logger } from '../../../logger.js';
 import type { LogIndex, Term } from '../../../types.js';
 import { onAbort } from '../../../util/abort.js';
 import type { CallOptions } from '../../api.js';
-import type { PendingCalls } from '../../calls/pending-calls.js';
 import { runTask } from '../../calls/task.js';
 import type { Task } from '../../calls/task.js';
-import type { Applier } from '../../commands/applier.js';
+import type { SnapshotsHost } from '../host.js';
 
 /** How long to wait for the results of forwarded commands, which a snapshot would skip, and how often to look. */
 const DRAIN_MS = 1000;
 const POLL_MS = 10;
-
-interface ReloadHost {
-  readonly applier: Pick<Applier<never, never>, 'appliedIndex' | 'pause' | 'resume'>;
-  readonly calls: PendingCalls;
-  readonly logger: Logger;
-  readonly raft: Raft;
-  enqueue(input: (now: number) => void): void;
-  hasProposalsInFlight(): boolean;
-}
 
 /**
  * Replaces this follower's state with the leader's, for a repair. It requests a snapshot like a node whose own is
@@ -29,12 +17,12 @@ interface ReloadHost {
 export class Reload {
   /** The index that the snapshot must cover, or 0. Applying is paused meanwhile, so the state never moves backward. */
   index: LogIndex = 0;
-  readonly #host: ReloadHost;
+  readonly #host: SnapshotsHost;
   readonly #isInstalling: () => boolean;
   #current: { readonly term: Term; readonly task: Task } | undefined;
   #onRestored: (() => void) | undefined;
 
-  constructor(host: ReloadHost, isInstalling: () => boolean) {
+  constructor(host: SnapshotsHost, isInstalling: () => boolean) {
     this.#host = host;
     this.#isInstalling = isInstalling;
   }
