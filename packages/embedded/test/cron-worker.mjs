@@ -10,6 +10,8 @@ Date.now = ((/** @type {number} */ ms) => trueNow() + ms).bind(undefined, skewMs
 const { joinCluster } = await import('@raft/embedded');
 const cluster = await joinCluster(options);
 process.once('SIGTERM', () => void cluster.close());
+// Like any write, `remove` times out if no leader is known.
+if (retires !== undefined) await cluster.ready();
 
 for (const [name, pattern, durationMs] of [
   ['slow', slowPattern, slowMs],
