@@ -44,7 +44,7 @@ describe.for(names)('with the fake timers of %s', (name) => {
   it.for(shareOf(name, names, cases))('a cluster of %i works if they are enabled %s', async ([size, when]) => {
     const peers = size === 1 ? undefined : await freePeers(size);
     const ids = Object.keys(peers ?? { 1: '' });
-    const directories = ids.map(() => temporaryDirectory());
+    const directories = await Promise.all(ids.map(() => temporaryDirectory()));
     if (when === 'before the import') {
       enable();
       await reloadRealTime();

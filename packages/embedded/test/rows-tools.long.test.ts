@@ -57,8 +57,8 @@ describe.each(Object.entries(codecs))("the offline tools with replicate: 'rows' 
     {
       await using node = await start('1', one);
       await using peer = await start('2', other);
-      await node.propose(['write', 'a\n', 'secret'], { timeoutMs: 30_000 });
-      await expect(peer.propose(['fail'])).rejects.toThrow('secret');
+      await node.propose(['write', 'a\n', 'secret'], { timeoutMs: 30_000, retry: false });
+      await expect(peer.propose(['fail'], { timeoutMs: 30_000, retry: false })).rejects.toThrow('secret');
       const session = await peer.openSession();
       await session.propose(['write', 'b', 'secret'.repeat(100)]);
     }
