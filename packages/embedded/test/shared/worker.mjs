@@ -41,7 +41,7 @@ async function count() {
   await cluster.ready();
   for (let isFirst = true; !stopping.signal.aborted; isFirst = false) {
     const startedAt = performance.now();
-    const { value } = await kv.increment('counter');
+    const { value } = await kv.increment('counter', 1, { timeoutMs: 60_000 });
     report('counted', value);
     if (performance.now() - startedAt > 50) report('pause', Math.round(performance.now() - startedAt));
     if (isFirst) process.send?.('ready');
