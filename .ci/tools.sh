@@ -5,7 +5,7 @@
 tools=(flock:util-linux jq:jq openssl:openssl prlimit:util-linux promtool:prometheus rsync:rsync strace:strace zsh:zsh)
 case $job in
   deterministic) tools+=(cc:gcc xfs_io:xfsprogs) ;;
-  process) tools+=(cc:gcc script:bsdutils etcdctl:etcd-client ip:iproute2 xfs_io:xfsprogs) ;;
+  process) tools+=(cc:gcc ps:procps script:bsdutils etcdctl:etcd-client ip:iproute2 xfs_io:xfsprogs) ;;
   packaging)
     go=/usr/share/gocode/src
     tools+=(buildah:buildah chromium:chromium etcd:etcd-server go:golang-go ip:iproute2 mmdebstrap:mmdebstrap)
