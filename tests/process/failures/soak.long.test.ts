@@ -44,7 +44,10 @@ type Run<Options> = Omit<Options, 'directory' | 'basePort'>;
 
 /** Registers a suite, unless `pnpm soak` has selected another one. */
 function describeSoak(name: keyof SoakRun, title: string, suite: () => void): void {
-  if (soak === null || name in soak) describe(title, () => suite());
+  if (soak !== null && !(name in soak)) return;
+  describe(title, () => {
+    suite();
+  });
 }
 
 describeSoak('members', 'membership changes under load', () => {
