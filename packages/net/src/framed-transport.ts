@@ -110,12 +110,7 @@ export abstract class FramedTransport extends NetworkTransport implements Transp
   }
 
   probe(address: Address, nodeId: NodeId): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
-    return probe(this.self, address, nodeId, (hello, events) =>
-      dial(this.dialer, address, hello, {
-        opened: (_, reply) => events.answered(reply),
-        closed: (end) => events.closed(end),
-      }),
-    );
+    return probe(this.dialer, this.self, address, nodeId);
   }
 
   stats(): TransportStats {

@@ -1,5 +1,5 @@
 export type { NetworkConnectorOptions } from './client/connector.js';
-export type { ConnectorMember } from './client/member-client.js';
+export type { ConnectorMember } from './client/connector.js';
 export type { Discover } from './discovery/source.js';
 export type { TransportStats } from './framed-transport.js';
 export type { ConnectionLimits } from './limits.js';

@@ -19,7 +19,7 @@ interface Lane {
   open(takesBulk: boolean): void;
 }
 
-function newQueue(context = {}) {
+function newQueue() {
   const clock = systemClock();
   const limits = {
     maxQueuedBytes: 1_000_000,
@@ -28,7 +28,7 @@ function newQueue(context = {}) {
     maxEnvelopeBytes: 1e6,
     maxEnvelopeName: '',
   };
-  return new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock), ...context });
+  return new EnvelopeQueue('2', { limits, logger: silent, log: throttledLog(silent, clock) });
 }
 
 function dialed() {
@@ -96,15 +96,12 @@ test('closes both connections when one breaks, and reports it once', () => {
   expect(reported).toEqual(['opened', 'closed: broken, was open']);
 });
 
-test.each([
-  ['get their own buffers, because a pipe may transfer them', {}, 0],
-  ['use pooled memory if the connection copies them', { copiesEnvelopes: true }, 2],
-])('small envelopes %s', (_, context, shared) => {
-  const queue = newQueue(context);
+test('small envelopes use pooled memory', () => {
+  const queue = newQueue();
   const envelopes = ['g', 'h'].map((group) => {
     queue.add(group, small, 0);
     return queue.all.next()!;
   });
   expect(envelopes.map((each) => decodeEnvelope(each).groupId)).toEqual(['g', 'h']);
-  expect(envelopes.filter((each) => each.buffer.byteLength > each.length)).toHaveLength(shared);
+  expect(envelopes.filter((each) => each.buffer.byteLength > each.length)).toHaveLength(2);
 });

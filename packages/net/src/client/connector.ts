@@ -2,13 +2,20 @@ import { systemClock } from '@raft/core';
 import type { Clock, Connector, Logger, NodeId, Random } from '@raft/core';
 import { silent } from '@raft/core';
 import { guardLogger } from '@raft/core/internal';
+import type { Hello } from '@raft/proto/internal';
 import type { NetworkTransportOptions } from '../network-transport.js';
+import { ClusterSecret } from '../security/cluster-secret.js';
+import type { ClusterToken } from '../security/cluster-secret.js';
 import { TlsIdentity } from '../security/tls-identity.js';
 import type { TlsConfig } from '../security/tls.js';
 import { NetworkChannel } from './channel.js';
 import type { ChannelContext } from './channel.js';
-import { clientHellos } from './member-client.js';
-import type { ConnectorMember } from './member-client.js';
+
+/** The node on whose behalf a connector sends requests to other nodes. */
+export interface ConnectorMember {
+  readonly nodeId: NodeId;
+  readonly clusterToken?: ClusterToken | undefined;
+}
 
 export interface NetworkConnectorOptions {
   /** Rejects servers of another cluster. Default: accepts any cluster. */
@@ -42,11 +49,15 @@ export function networkConnector(
   options: NetworkConnectorOptions,
   framing: Pick<ChannelContext, 'limits' | 'connect' | 'headerBytes' | 'splitsBursts'>,
 ): Connector {
-  const { clusterId = '', nodeId = '', member } = options;
+  const { clusterId = '', nodeId: targetId = '', member } = options;
   const logger = guardLogger(options.logger);
+  const secret = member?.clusterToken && new ClusterSecret(member.clusterToken);
   const context: ChannelContext = {
     ...framing,
-    hello: clientHellos({ clusterId, targetId: nodeId, member }),
+    hello(token) {
+      const hello: Hello = { kind: 'client', clusterId, nodeId: member?.nodeId ?? '', targetId, address: '', token };
+      return secret?.prove(hello) ?? hello;
+    },
     maxRequests: options.maxRequests ?? 65_536,
     logger,
     clock: options.clock ?? systemClock(),

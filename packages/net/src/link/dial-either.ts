@@ -1,22 +1,10 @@
-import type { LinkEnd } from '../peer/peer.js';
-
-/** An outgoing connection, open or still connecting. */
-export interface DialledLink {
-  /** Whether a large message is arriving. */
-  readonly isReceiving: boolean;
-  /** Bytes received, including keepalives. */
-  readonly receivedBytes?: number;
-  /** Call after each write, for transports that monitor liveness. */
-  wrote?(): void;
-  finish(reason: string): void;
-  destroy(reason: string): void;
-}
+import type { LinkEnd, PeerLink } from '../peer/peer.js';
 
 /** Connects with TLS, and falls back to plaintext if that connection ends before the other side replies. */
-export function dialEither<End extends LinkEnd>(
-  dial: (isSecure: boolean, closed: (end: End) => void) => DialledLink,
-  closed: (end: End) => void,
-): Required<DialledLink> {
+export function dialEither(
+  dial: (isSecure: boolean, closed: (end: LinkEnd) => void) => PeerLink,
+  closed: (end: LinkEnd) => void,
+): PeerLink {
   let isEnded = false;
   let link = dial(true, (end) => {
     // If nothing is listening, a plaintext connection would fail too.
@@ -27,13 +15,6 @@ export function dialEither<End extends LinkEnd>(
     });
   });
   return {
-    get isReceiving() {
-      return link.isReceiving;
-    },
-    get receivedBytes() {
-      return link.receivedBytes ?? 0;
-    },
-    wrote: () => link.wrote?.(),
     finish(reason) {
       isEnded = true;
       link.finish(reason);

@@ -37,7 +37,7 @@ export function dial(dialer: Dialer, address: Address, hello: Hello, events: Dia
   const { tls, connect } = dialer;
   const options = { ...dialer, ...events, address, hello };
   if (tls?.isOptional !== true) return connect(options);
-  return dialEither<LinkEnd>(
+  return dialEither(
     (isSecure, closed) => connect({ ...options, tls: isSecure ? tls : undefined, closed }),
     events.closed,
   );

@@ -1,28 +1,23 @@
 import { ChannelError } from '@raft/core';
 import type { Address, GroupId, MemberIdentity, NodeId } from '@raft/core';
-import type { Hello, HelloReply } from '@raft/proto/internal';
+import type { Hello } from '@raft/proto/internal';
+import { dial } from '../link/outbound.js';
+import type { Dialer } from '../link/outbound.js';
 import type { Self } from '../security/handshake.js';
-import type { LinkEnd, PeerLink } from './peer.js';
+import type { LinkEnd } from './peer.js';
 
-export interface ProbeEvents {
-  /** The other side replied to the handshake. */
-  answered(reply: HelloReply): void;
-  /** Never called synchronously by `dial`. */
-  closed(end: LinkEnd): void;
-}
-
-/** Implements `Transport.probe`. `dial` connects and sends the handshake; it throws for a malformed address. */
+/** Implements `Transport.probe`. Rejects for a malformed address. */
 export function probe(
+  dialer: Dialer,
   self: Self,
   address: Address,
   nodeId: NodeId,
-  dial: (hello: Hello, events: ProbeEvents) => Pick<PeerLink, 'destroy'>,
 ): Promise<ReadonlyMap<GroupId, MemberIdentity>> {
   return new Promise((resolve, reject) => {
     // Connect as a client, because a new peer connection would replace the existing one.
     const hello: Hello = { kind: 'client', ...self, nodeId: '', targetId: nodeId, address: '', probe: true };
-    const link = dial(hello, {
-      answered({ identities = [] }) {
+    const link = dial(dialer, address, hello, {
+      opened(_, { identities = [] }) {
         resolve(new Map(identities.map(({ groupId, ...identity }) => [groupId, identity])));
         link.destroy('the probe is complete');
       },
