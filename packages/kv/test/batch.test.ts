@@ -13,7 +13,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { encodeCompareAndSet, encodeDelete, encodeSet, KvMemory, kvService, KvStateMachine } from '../src/index.js';
 import type { KvAnswer, KvQuery, KvResult } from '../src/types.js';
-import { encodeBatch } from '../../service/src/wire/batch.js';
+import { encodeBatch } from '../../service/test/fakes/batch.js';
 import { ask, type Asked, FakeNode, settled } from './support/node.js';
 
 skipStalls();

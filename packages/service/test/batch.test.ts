@@ -2,7 +2,7 @@ import { defineStateMachine } from '@raft/core';
 import { kvV1 } from '@raft/proto';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '../src/index.js';
-import { encodeBatch } from '../src/wire/batch.js';
+import { encodeBatch } from './fakes/batch.js';
 import { bank, closedAfterTest, startCluster } from './support.js';
 
 it('serves a batch for a custom state machine through a follower, with an outcome for each command', async () => {

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { skipStalls } from '../../../tests/support/stall-free-clock.js';
 import { QueryThrewError } from '../src/errors.js';
 import { connect } from '../src/index.js';
-import { decodeBatchResponse, encodeBatch } from '../src/wire/batch.js';
+import { decodeBatchResponse } from '../src/wire/batch.js';
+import { encodeBatch } from './fakes/batch.js';
 import { errorFrom, errorToProto } from '../src/wire/errors.js';
 import { closedAfterTest, startCluster } from './support.js';
 

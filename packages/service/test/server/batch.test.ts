@@ -11,7 +11,8 @@ import {
 import { kvV1 } from '@raft/proto';
 import { describe, expect, it, vi } from 'vitest';
 import { nodeService } from '../../src/index.js';
-import { decodeBatchResponse, encodeBatch, maxBatchBytes, maxBatchCommands } from '../../src/wire/batch.js';
+import { decodeBatchResponse, maxBatchBytes, maxBatchCommands } from '../../src/wire/batch.js';
+import { encodeBatch } from '../fakes/batch.js';
 import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
 
 /** Records each `proposeMany` call. By default, the result of each command is the next number. */

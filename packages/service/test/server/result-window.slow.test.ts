@@ -4,7 +4,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { virtualClock } from '../../../../tests/support/virtual-clock.js';
 import { nodeService } from '../../src/index.js';
 import { ServiceContext } from '../../src/server/context.js';
-import { encodeBatch, proposeBatchTag } from '../../src/wire/batch.js';
+import { proposeBatchTag } from '../../src/wire/batch.js';
+import { encodeBatch } from '../fakes/batch.js';
 import { ValueFormat } from '../../src/wire/values.js';
 import { ask, type Asked, BytesNode, proposal, requestOf, settled } from '../fakes/node.js';
 
