@@ -17,20 +17,13 @@ export function describe(value: unknown): string {
   if (isError(value) || isInstance(value, RegExp)) return String(value);
   if (isInstance(value, ArrayBuffer)) return describe(new Uint8Array(value));
   if (isBytes(value)) return `bytes ${value.length === 0 ? '' : value.toHex()}`;
-  if (isInstance(value, Map))
-    return `Map {${describeAll([...value])
-      .toSorted()
-      .join(', ')}}`;
-  if (isInstance(value, Set))
-    return `Set {${describeAll([...value])
-      .toSorted()
-      .join(', ')}}`;
+  if (isInstance(value, Map)) return `Map ${unordered(describeAll([...value]))}`;
+  if (isInstance(value, Set)) return `Set ${unordered(describeAll([...value]))}`;
   if (Array.isArray(value) || ArrayBuffer.isView(value)) return `[${describeAll(value as unknown[]).join(', ')}]`;
   const parts = Object.entries(value).filter(([, part]) => part !== undefined);
-  return `{${parts
-    .map(([name, part]) => `${JSON.stringify(name)}: ${describe(part)}`)
-    .toSorted()
-    .join(', ')}}`;
+  return unordered(parts.map(([name, part]) => `${JSON.stringify(name)}: ${describe(part)}`));
 }
+
+const unordered = (parts: readonly string[]): string => `{${parts.toSorted().join(', ')}}`;
 
 const describeAll = (values: readonly unknown[]): string[] => Array.from(values, describe);

@@ -144,7 +144,7 @@ export class ProjectChecks implements Extension {
   }
 
   stepped(member: NodeMember, status: NodeStatus): void {
-    this.#health.get(member.id)?.stepped(status, member.hungSince);
+    this.#health.get(member.id)?.stepped(status, member.hangs.since);
     if (status.state === 'running') this.#differences.stepped(status, this.#scene.isInFault);
   }
 

@@ -1,6 +1,7 @@
 import type { NodeId } from '@raft/core';
 import type { ScriptedCluster } from './cluster.js';
 import { checkArguments, endsOf } from './arguments.js';
+import { viewRead } from './view.js';
 
 /** The properties of a node that a script can check, as in `expect 2 term 3`. */
 const properties: Readonly<Record<string, (cluster: ScriptedCluster, id: NodeId) => string>> = {
@@ -62,8 +63,7 @@ function leaders(cluster: ScriptedCluster): NodeId[] {
 
 function readState(cluster: ScriptedCluster, name: string): string {
   if (!cluster.readNames.includes(name)) throw new Error(`unknown read ${name}`);
-  if (!cluster.reads.has(name)) return 'waiting';
-  return cluster.reads.get(name) === undefined ? 'refused' : 'answered';
+  return viewRead(cluster, name);
 }
 
 function inFlight(cluster: ScriptedCluster, link: string): string {

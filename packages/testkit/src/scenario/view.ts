@@ -77,7 +77,7 @@ export function viewCluster(cluster: ScriptedCluster): ClusterView {
   };
 }
 
-function viewRead({ reads }: ScriptedCluster, name: string): ReadView['state'] {
+export function viewRead({ reads }: ScriptedCluster, name: string): ReadView['state'] {
   if (!reads.has(name)) return 'waiting';
   return reads.get(name) === undefined ? 'refused' : 'answered';
 }

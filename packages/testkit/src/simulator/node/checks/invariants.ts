@@ -118,7 +118,7 @@ export class Invariants {
     // these too.
     const isLagging = resetTo === undefined && truncateFrom === undefined && seen.isLagging;
     const first = isLagging ? undefined : entries[0];
-    let previous = first && this.#termBefore(written, first.index, resetTo?.index, resetTo?.term);
+    let previous = first && (first.index - 1 === resetTo?.index ? resetTo.term : written.termAt(first.index - 1));
     for (const entry of entries) {
       this.ledger.recordEntry(id, entry, previous);
       // This also covers the step in which the leader is deposed.
@@ -219,15 +219,6 @@ export class Invariants {
 
   #node(id: NodeId): ObservedNode {
     return this.#seen.get(id) as ObservedNode;
-  }
-
-  #termBefore(
-    log: Content,
-    index: LogIndex,
-    resetIndex: LogIndex | undefined,
-    resetTerm: Term | undefined,
-  ): Term | undefined {
-    return index - 1 === resetIndex ? resetTerm : log.termAt(index - 1);
   }
 
   #checkLeader(

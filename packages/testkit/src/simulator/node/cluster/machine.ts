@@ -12,20 +12,10 @@ export interface VersionedCommand extends Applied<Uint8Array> {
   readonly commandVersion: number;
 }
 
-type OptionalMember =
-  | 'resultCodec'
-  | 'commandVersions'
-  | 'upgraded'
-  | 'recovered'
-  | 'attach'
-  | 'digest'
-  | 'hasIsolatedReads'
-  | 'hasIsolatedSnapshots';
-
 /** The members that a wrapper must have exactly if the wrapped machine has them, because the node checks for them. */
 export function optionalMembers<Result, Query, Answer>(
   machine: StateMachine<Uint8Array, Result, Query, Answer>,
-): Pick<StateMachine<Uint8Array, Result, Query, Answer>, OptionalMember> {
+): Partial<StateMachine<Uint8Array, Result, Query, Answer>> {
   const { resultCodec, commandVersions, hasIsolatedReads, hasIsolatedSnapshots } = machine;
   return {
     ...(hasIsolatedReads && { hasIsolatedReads }),

@@ -119,7 +119,7 @@ export class NodeMember implements NodeVictim {
   #node: SimulatedNode | undefined;
   #machine: Machine;
   readonly stateDisk: StateDisk | undefined;
-  readonly #hangs = new MachineHangs();
+  readonly hangs: MachineHangs = new MachineHangs();
   /** Callbacks that fail the calls in flight when the process ends. */
   readonly #calls = new Set<() => void>();
   /** Whether a node of another cluster runs under this id and address. */
@@ -180,11 +180,6 @@ export class NodeMember implements NodeVictim {
     return { id: this.id, lostStores: [...lost.keys()], hasCorruptSnapshot, logs };
   }
 
-  /** When the currently hung call of the state machine began, on the clock of its process. */
-  get hungSince(): number | undefined {
-    return this.#hangs.since;
-  }
-
   start(kind: StartKind = 'first'): void {
     const { agenda, profile, network, invariants } = this.#world;
     this.#process = this.#newProcess();
@@ -216,7 +211,7 @@ export class NodeMember implements NodeVictim {
     });
     const electionTimeoutMs = drawTimeout(this.#rng, profile.shortestTimeoutMs, profile.node.electionTimeoutMs, kind);
     const options = { ...profile.node, electionTimeoutMs };
-    const stateMachine = { ...this.#hangs.attach(watched, process) };
+    const stateMachine = { ...this.hangs.attach(watched, process) };
     this.#world.extension?.machineWrapped(stateMachine);
     const node: SimulatedNode = createNode<Uint8Array, unknown, unknown, unknown>({
       id: this.id,
@@ -442,7 +437,7 @@ export class NodeMember implements NodeVictim {
   }
 
   hangMachine(): () => void {
-    return this.#hangs.begin();
+    return this.hangs.begin();
   }
 
   /** Called after each step in which the process ran, also when the node has stopped. */
@@ -453,13 +448,8 @@ export class NodeMember implements NodeVictim {
 
   #newProcess(): Process {
     const { agenda, profile } = this.#world;
-    const process: Process = new Process(
-      agenda,
-      this.#rng.fork(),
-      { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs },
-      () => this.#world.ran(this),
-    );
-    return process;
+    const timing = { clockRate: this.#clockRate, turnDelayMs: profile.turnDelayMs };
+    return new Process(agenda, this.#rng.fork(), timing, () => this.#world.ran(this));
   }
 
   #kill(): void {
