@@ -11,12 +11,26 @@ permissions:
   contents: read
 
 jobs:
-  # Both jobs check out the commit that was pushed. A flaky test or an unexpected skip fails this one.
+  # All jobs check out the commit that was pushed. A flaky test or an unexpected skip prevents the release.
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ^26.6
+      # Root is needed to install tools, and for the tests that mount file systems or create network namespaces.
+      - run: sudo git config --global --add safe.directory "$PWD"
+      - run: sudo env "PATH=$PATH" .ci/run --strict-skips
+
   long:
     uses: ./.github/workflows/long.yml
 
   release:
-    needs: long
+    needs: [gate, long]
     permissions:
       contents: write
       pull-requests: write
@@ -32,7 +46,6 @@ jobs:
           node-version: ^26.6
       - run: npm install --global pnpm@12.31.0
       - run: pnpm install --frozen-lockfile
-      - run: .ci/run
       # Optional: for packages without a trusted publisher. `registry-url` of setup-node would also configure a missing token.
       - name: Store the npm token
         run: |

@@ -20,10 +20,10 @@ test('every file that a job names exists', () => {
 test('a release waits for the gate and every job', () => {
   const workflow = (name: string) => parse(read(`.github/workflows/${name}`)).jobs;
   expect(workflow('long.yml').test.strategy.matrix.job.toSorted()).toEqual(Object.keys(jobs).toSorted());
-  const { long, release } = workflow('release.yaml');
+  const { gate, long, release } = workflow('release.yaml');
   expect(long).toEqual({ uses: './.github/workflows/long.yml' });
-  expect(release.needs).toBe('long');
+  expect(release.needs).toEqual(['gate', 'long']);
   // A condition such as `always()` would override `needs`.
   expect(release).not.toHaveProperty('if');
-  expect(release.steps).toContainEqual({ run: '.ci/run' });
+  expect(gate.steps.at(-1).run).toMatch(/ \.ci\/run --strict-skips$/);
 });

@@ -107,6 +107,7 @@ test.for([
   const { run } = repository({ [inProcessJob('a')]: `${passes} test('skips', ({ skip }) => ${skip});` });
   const { status, stdout } = run(['--job', 'process']);
   expect([status, run(['a.long']).status]).toEqual([inJob, outsideJob]);
+  expect(run(['a.long', '--strict-skips']).status).toBe(inJob);
   expect(stdout.includes(`unexpected skip: ${inProcessJob('a')} > skips`)).toBe(inJob === 1);
 });
 

@@ -18,7 +18,7 @@ export class MarkedStore extends KvStateMachine {
     return super.apply(entries);
   }
 
-  /** The store's own digest needs `node:crypto`, and this simulator also runs in browsers. */
+  /** Uses the simulator's hash, like the nodes' checks. */
   override get digest(): () => Promise<string> {
     return async () => {
       const chunks: Uint8Array[] = [];

@@ -1,12 +1,13 @@
 import type { Cluster } from '@raft/embedded';
 import type { Client } from '@raft/service';
 import { describe, expect, it } from 'vitest';
+import { previousRelease } from '../../../../tests/support/releases.js';
 import { modes } from './modes.js';
 import { read } from './support.js';
 
 const stateMachine = new URL('counter-machine.mjs', import.meta.url);
 
-describe.each(modes({ alone: 'plain', long: 'shared, thread, with rows' }))('$name', ({ start }) => {
+describe.each(modes({ alone: 'plain', long: `shared, thread, next to ${previousRelease}` }))('$name', ({ start }) => {
   it('kv and cluster.app keep writing, once and in order, after their sessions have expired', async () => {
     await using cluster = await start({ stateMachine });
     const { a, c } = cluster;

@@ -4,7 +4,7 @@ import type { Hash } from './hash.js';
 interface SimulatedChecks {
   /** Multiplies the intervals and rests of automatic checks, because simulated faults last only a few seconds. */
   readonly timeScale: number;
-  /** A seed must produce the same run in a browser, which lacks `node:crypto`. */
+  /** Replaces SHA-256 with the simulator's hash. */
   createHash(): Hash;
 }
 
