@@ -101,7 +101,9 @@ describe.each([
     expect(ids.map(countOf).filter(Boolean)).toEqual(Array.from({ length: runners }, () => 20));
     expect(reports()).toHaveLength(runners);
     expect(reports()[0]).toMatchObject({
-      message: expect.stringMatching(/^the command charge threw a TypeError.* at creditsOf \(.*bugs\.slow\.test\.ts:\d+/),
+      message: expect.stringMatching(
+        /^the command charge threw a TypeError.* at creditsOf \(.*bugs\.slow\.test\.ts:\d+/,
+      ),
       fields: { command: 'charge', errorClass: 'TypeError' },
     });
     await t.clock.advance(60_000);
