@@ -50,14 +50,13 @@ export function makeLoopDisk(kind: 'xfs' | 'ext4'): LoopDisk | string {
     },
     async restorePower() {
       await unmount(path);
-      if (!(await isInUse(image))) {
-        await run('mount', ['-o', 'loop', image, path]);
-        return;
+      if (await isInUse(image)) {
+        const copy = join(root, `image-${images++}`);
+        await run('cp', ['--sparse=always', image, copy]);
+        rmSync(image);
+        image = copy;
       }
-      const copy = join(root, `image-${images++}`);
-      await run('cp', ['--sparse=always', image, copy]);
-      rmSync(image);
-      image = copy;
+      // The file system of any earlier image may still be alive, and it has the same UUID.
       await run('mount', ['-o', kind === 'xfs' ? 'loop,nouuid' : 'loop', image, path]);
     },
     remove() {
