@@ -2,7 +2,8 @@ import { matchesGlob } from 'node:path/posix';
 
 /**
  * @typedef {object} Job
- * @property {boolean} isSerial Runs one file at a time, because its tests have real timeouts.
+ * @property {number} [workers] Limits the files that run at a time. A job has this if its tests have real timeouts, and then also
+ * reruns a failed file alone.
  * @property {string[]} long Selects among the `*.long.test.ts` files. The first job that matches a file takes it.
  * @property {string[]} larger The files of the gate that it runs again, at a larger size or in more modes.
  */
@@ -14,7 +15,6 @@ import { matchesGlob } from 'node:path/posix';
 export const jobs = {
   // Virtual time, models and injected disk faults. The results do not depend on the machine's speed.
   deterministic: {
-    isSerial: false,
     long: [
       'packages/{core,kv}/**',
       'packages/storage-*/test/!(saturated-pool).long.test.ts',
@@ -49,7 +49,7 @@ export const jobs = {
   },
   // The product as users get it: installed, bundled, copied from the manual, upgraded, and next to other software.
   packaging: {
-    isSerial: true,
+    workers: 2,
     long: [
       '{apps/dashboard,examples}/**',
       'packages/{embedded/test/shared,etcd}/**',
@@ -71,7 +71,7 @@ export const jobs = {
   },
   // Real processes, sockets, disks and clocks.
   process: {
-    isSerial: true,
+    workers: 1,
     long: ['**'],
     larger: [
       'apps/client/test/client.slow.test.ts',

@@ -5,14 +5,15 @@ import type { TestContext } from 'vitest';
 import { Network } from '../process/support/machines.js';
 import type { Machine } from '../process/support/machines.js';
 import { read } from '../repo/files.js';
-import { isLong } from '../support/tier.js';
+import { isLong, runsGateCases } from '../support/tier.js';
 import { blocksOf } from './documents.js';
 
 type Body = (network: Network, context: TestContext) => Promise<void>;
 
 /** Declares a test on an isolated network. Each takes several seconds, so the merge gate runs only those that it names. */
 export function recipe(title: string, body: Body, tier: 'gate' | 'long' = 'long'): void {
-  if (tier === 'gate' || isLong) test(title, { timeout: 300_000 }, (context) => body(new Network(context), context));
+  if (tier === 'gate' ? runsGateCases : isLong)
+    test(title, { timeout: 300_000 }, (context) => body(new Network(context), context));
 }
 
 /** Returns the page's first code block that contains `part`. */
