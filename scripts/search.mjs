@@ -7,7 +7,7 @@ import { importSimulator } from './import-simulator.mjs';
 const searched = [
   '{packages/{archive,core,etcd,kv,net,service,storage-*,testkit,transport-*},proto}/test/**/*.test.ts',
   'tests/{cluster/backends,explore,fuzz,process/full-disk,simulate}/*.test.ts',
-  'tests/cluster/**/{random-corruption,resets,size-limits,values}.*',
+  'tests/cluster/**/{message-sizes,random-corruption,resets,values}.*',
   'tests/process/**/{deploys,exactly-once,faulty-migration,ordinary-values,repair,tables-previous-release}.*.test.ts',
   'apps/dashboard/test/committed-entries.*',
 ];
