@@ -15,7 +15,7 @@ skipStalls();
 
 const token = 'the-token-of-this-cluster';
 
-function group() {
+function group(timing: object = { heartbeatIntervalMs: 30, electionTimeoutMs: { min: 200, max: 400 } }) {
   const addresses = new Set<Address>();
   const lines: { readonly level: LogLevel; readonly message: string; readonly event: unknown }[] = [];
   async function start({ clusterToken = token, bootstrapExpect = 3 } = {}) {
@@ -37,8 +37,7 @@ function group() {
       storage: memoryStorage(),
       stateMachine: new KvStateMachine(),
       service: (served) => kvService(served),
-      heartbeatIntervalMs: 30,
-      electionTimeoutMs: { min: 200, max: 400 },
+      ...timing,
     });
     onTestFinished(() => node.stop());
     const { address } = transport;
@@ -76,7 +75,8 @@ describe('automatic membership over TCP', () => {
   });
 
   it('passes the cluster from blue to green instances, and warns only when it begins and ends', async () => {
-    const { startReady, lines } = group();
+    // The handover's deadline scales with the election timeout, and six instances share this process, so use the defaults.
+    const { startReady, lines } = group({});
     const blue = await startReady(3);
     const { clusterUuid } = blue[0]!.node.status();
     const green = await startReady(3);
