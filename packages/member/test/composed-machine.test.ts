@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
-import { defineStateMachine } from '@raft/core';
-import { versionPair } from '@raft/core/internal';
+import { defineStateMachine, systemClock } from '@raft/core';
+import { traitsOf, versionPair } from '@raft/core/internal';
 import { KvStateMachine } from '@raft/kv';
 import { describe, expect, it } from 'vitest';
 import { AppCall, ComposedMachine } from '../src/app/composed-machine.js';
@@ -82,17 +82,23 @@ describe('a survivor that joins an empty cluster', () => {
   });
 });
 
-it('stores the rejection of an unversioned definition without its code, as earlier releases do', async () => {
-  function add(): never {
-    throw Object.assign(new Error('no'), { code: 'SOLD_OUT' });
-  }
-  const machine = await start(
-    defineStateMachine({ replicate: 'commands', initial: {}, commands: { add }, queries: {} })(),
-  );
-  const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
-  const stored = results.map((result) => Buffer.from(machine.resultCodec.encode(result)).toString('latin1'));
-  expect(stored).toEqual(['\x00\x01\x0a\x1d\x0a\x15RAFT_COMMAND_REJECTED\x12\x02no\x28\x01']);
-});
+it.for(['alone', 'as the previous version'])(
+  'stores the rejection of an unversioned definition without its code, as earlier releases do: %s',
+  async (how) => {
+    function add(): never {
+      throw Object.assign(new Error('no'), { code: 'SOLD_OUT' });
+    }
+    const definition = { replicate: 'commands', initial: {}, commands: { add }, queries: {} } as const;
+    const previous = defineStateMachine(definition);
+    const next = defineStateMachine({ ...definition, version: 1, previous, migrate: (state) => state });
+    const app = how === 'alone' ? previous() : next();
+    traitsOf(app).hosts!.add({ clock: systemClock(), maxBlockMs: Infinity, fieldsMissing() {}, paused() {} });
+    const machine = await start(app);
+    const results = await machine.apply([{ index: 1, term: 1, command: new AppCall(['add']) }]);
+    const stored = results.map((result) => Buffer.from(machine.resultCodec.encode(result)).toString('latin1'));
+    expect(stored).toEqual(['\x00\x01\x0a\x1d\x0a\x15RAFT_COMMAND_REJECTED\x12\x02no\x28\x01']);
+  },
+);
 
 it("copies the application's snapshot chunks and commands, whose buffer it may reuse", async () => {
   const app = handWritten();
