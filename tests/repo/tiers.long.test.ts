@@ -46,13 +46,14 @@ test('each job runs its own files and has its own exit code', () => {
   const { run } = repository({
     'tests/simulate/a.long.test.ts': `test('a', () => Promise.reject(new Error('lost a write')));`,
     'examples/b.long.test.ts': passes,
-    [inProcessJob('c')]: passes,
-    'tests/cluster/clients/values.slow.test.ts': passes,
+    // The process job lists this file of the gate.
+    'tests/cluster/disks/cloned-machine.slow.test.ts': passes,
+    [inProcessJob('d')]: passes,
     'tests/process/data/e.slow.test.ts': passes,
   });
-  expect(run(['--job', 'process'])).toMatchObject({ status: 0, ran: 'cv' });
+  expect(run(['--job', 'process'])).toMatchObject({ status: 0, ran: 'cd' });
   const { status, ran, stdout } = run();
-  expect({ status, ran }).toEqual({ status: 1, ran: 'abcv' });
+  expect({ status, ran }).toEqual({ status: 1, ran: 'abcd' });
   expect(stdout.match(/^The \w+ job exited with \d/gm)).toEqual([
     'The deterministic job exited with 1',
     'The packaging job exited with 0',
