@@ -1,6 +1,6 @@
 // A cluster that listens on the network without TLS or tokens gets tokens during an upgrade, under load, with each member on its own
 // machine.
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { knowsCommit } from '../../../scripts/earlier.mjs';
@@ -19,7 +19,7 @@ const peerList = ids.map((id) => `${id}=${peers[id]}`).join();
 const clusterToken = 'a-cluster-token-for-tests';
 
 /** The settings that one rolling restart gives to the members. */
-type Stage = 'insecure' | 'optional tokens' | 'tokens';
+type Stage = 'open' | 'insecure' | 'optional tokens' | 'tokens';
 
 interface Subject {
   readonly name: string;
@@ -33,6 +33,7 @@ const application = (checkout: string, role: string, options: object): string =>
 function server(name: string, transport: Subject['transport'], members: (id: string) => string): Subject {
   const tokens = '--auth-tokens tokens --cluster-token-file cluster.token';
   const flags = {
+    open: '',
     insecure: '--insecure',
     'optional tokens': `${tokens} --cluster-token-optional`,
     tokens,
@@ -52,6 +53,7 @@ function embedded(name: string, members: (id: string) => object): Subject {
     command(checkout, id, stage, admin) {
       const tokens = { clusterToken, clientTokens: { admin } };
       const options = {
+        open: {},
         insecure: { insecure: true },
         'optional tokens': { ...tokens, insecure: true },
         tokens,
@@ -73,6 +75,13 @@ const cases = [
 ];
 
 const acknowledgedBy = ({ output }: RunningProgram): string[] => output().match(/^load\/[\w-]{36}$/gm) ?? [];
+
+function filesOf(machine: Machine): Record<string, string> {
+  const directory = machine.pathOf('data');
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  const files = names.filter((name) => statSync(join(directory, name)).isFile());
+  return Object.fromEntries(files.map((name) => [name, readFileSync(join(directory, name), 'base64')]));
+}
 
 test.for(cases)(
   '$name loses no write in an upgrade that adds tokens',
@@ -110,6 +119,19 @@ test.for(cases)(
       await client.says(new RegExp(`^(load/.*\\n){${acknowledgedBy(client).length + 10}}`));
       for (const { program } of members) await program.says(/"event":"up"|^load\//m);
     }
+    await waitForMembers();
+
+    const [first] = members as [(typeof members)[number]];
+    await stop(first.program);
+    const files = filesOf(first.machine);
+    const refused = await first.machine.start(subject.command(root, first.id, 'open', token)).ended;
+    expect(refused).toMatchObject({
+      code: expect.toBeOneOf([1, 2]),
+      stderr: expect.stringContaining('cannot listen on'),
+    });
+    expect(Object.keys(files)).not.toEqual([]);
+    expect(filesOf(first.machine)).toEqual(files);
+    first.program = start(first.machine, subject.command(old, first.id, 'insecure', token));
     await waitForMembers();
 
     for (const stage of ['optional tokens', 'tokens'] as const) {
