@@ -40,7 +40,7 @@ it('shows the holder of a stuck lock, the error of a failed run, and a lost quor
 
   const health = page.getByRole('status', { name: 'Cluster health' });
   const row = (text: string) => page.getByRole('row').filter({ hasText: text });
-  // A node's own page, and then that of raft-cluster.
+  // A node's own page, and then raft-cluster's page.
   for (const url of [`http://127.0.0.1:${basePort + 101}/`, address]) {
     await page.goto(url);
     await health.getByText(`2 waiting for lock ${name}, held by web-1:4242.`).waitFor();

@@ -24,7 +24,7 @@ import { Backup } from './restore.js';
 
 export const projectSituations = [
   'backupsRestored',
-  'strangers',
+  'foreignNodes',
   'handoversUnderLoad',
   'slowLeadersReplaced',
   'slowLeadersKept',
@@ -61,11 +61,11 @@ export class ProjectChecks implements Extension {
       return { description: `back up ${id}`, undo: () => {} };
     },
     /** Starts a node with the data directory of another cluster, as an operator may do by mistake. */
-    stranger: (_, rng) => {
+    foreignNode: (_, rng) => {
       const member = rng.pick(this.#scene.members);
       const end = replaceWithForeignNode(this.#scene, member, rng);
       if (end === undefined) return undefined;
-      this.#counts.strangers++;
+      this.#counts.foreignNodes++;
       return {
         description: `replace ${member.id} with a member of another cluster`,
         undo() {

@@ -6,7 +6,7 @@ import type { Rng } from '../../../packages/testkit/src/simulator/shared/rng.js'
 /** The faults of `checks.ts`, by the testkit's fault that they precede. The order affects which ones a seed selects. */
 const before: Readonly<Record<string, string>> = {
   wipe: 'restoreBackup',
-  rotSnapshot: 'stranger',
+  rotSnapshot: 'foreignNode',
   hangMachine: 'fullAfterSnapshot',
 };
 
