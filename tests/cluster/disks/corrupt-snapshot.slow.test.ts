@@ -193,9 +193,10 @@ describe.each<[string, (id: NodeId) => Storage, Corrupt]>([
     // A transfer that began before the leader noticed the partition still has an intact snapshot.
     const intact = [...openReaders];
     await until(() => !intact.some((reader) => openReaders.has(reader)), 'earlier transfers have ended');
-    const { snapshotIndex } = made.runningNode(laggard).node.status();
+    // The follower may also take a snapshot of the entries that it already has.
+    const { lastIndex } = made.runningNode(laggard).node.status();
     made.heal();
-    await until(() => made.runningNode(laggard).node.status().snapshotIndex > snapshotIndex, 'a snapshot is installed');
+    await until(() => made.runningNode(laggard).node.status().snapshotIndex > lastIndex, 'a snapshot is installed');
     expect(log.filter(({ level }) => level === 'error').map(({ message }) => message)).toContainEqual(
       expect.stringMatching(new RegExp(`cannot send the snapshot to ${laggard}: .*; taking a new one`, 's')),
     );
