@@ -43,7 +43,7 @@ export const jobs = {
       'packages/testkit/test/storage-suite/realistic-input.slow.test.ts',
       'proto/test/envelope.slow.test.ts',
       'tests/explore/explore.slow.test.ts',
-      'tests/recorded/ordinary-values.test.ts',
+      'tests/recorded/ordinary-values.slow.test.ts',
       'tests/recorded/values.slow.test.ts',
     ],
   },

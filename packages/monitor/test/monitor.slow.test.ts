@@ -115,7 +115,7 @@ it('exports every metric that the shipped alerts and dashboard use', async () =>
   const shipped = ['alerts.yaml', 'dashboard.json']
     .map((name) => readFileSync(new URL(`../../../apps/server/deploy/prometheus/${name}`, import.meta.url), 'utf8'))
     .join('');
-  // This node has no key-value store and no tables; kv-metrics.test.ts and metrics.test.ts check those metrics.
+  // This node has no key-value store and no tables; kv-metrics.slow.test.ts and metrics.slow.test.ts cover those.
   const names = [...new Set(shipped.match(/\b(raft(?!_kv_|_table_)|nodejs|process)_\w+/g))];
   expect(names).toContain('raft_log_sync_seconds_bucket');
   const session = await leader.openSession();
