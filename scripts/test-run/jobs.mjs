@@ -13,13 +13,15 @@ import { matchesGlob } from 'node:path/posix';
  * @type {Record<string, Job>}
  */
 export const jobs = {
-  // Virtual time, models and injected disk faults. The results do not depend on the machine's speed.
+  // Virtual time, models, injected disk faults, and clusters in one process whose clock skips stalls. The results do not
+  // depend on the machine's speed.
   deterministic: {
     long: [
-      'packages/{core,kv}/**',
+      'packages/{core,kv,transport-*}/**',
       'packages/storage-*/test/!(saturated-pool).long.test.ts',
       'packages/testkit/test/{checker,simulator,storage-suite}/**',
-      'tests/{explore,fuzz,simulate}/**/!(archive).long.test.ts',
+      'tests/cluster/**/!(secrets|snapshot-space|state-on-disk).long.test.ts',
+      'tests/{explore,fuzz,simulate}/**',
     ],
     larger: [
       'apps/dashboard/test/committed-entries.slow.test.ts',
@@ -31,6 +33,7 @@ export const jobs = {
       'packages/core/test/node/calls/calls-under-faults.slow.test.ts',
       'packages/core/test/tables/model.slow.test.ts',
       'packages/core/test/tables/rows/entries.slow.test.ts',
+      'packages/embedded/test/healing-clients.slow.test.ts',
       'packages/etcd/test/fuzz.slow.test.ts',
       'packages/kv/test/client/watch-batches.slow.test.ts',
       'packages/kv/test/json-deploys.slow.test.ts',
@@ -52,12 +55,13 @@ export const jobs = {
     workers: 2,
     long: [
       '{apps/dashboard,examples}/**',
-      'packages/{embedded/test/shared,etcd}/**',
+      'packages/{embedded/test/{contract,shared},etcd}/**',
       'packages/storage-file/test/saturated-pool.*',
       'tests/{docs,platforms,repo}/**',
       'tests/process/{packaging,releases,tools}/**',
     ],
     larger: [
+      'packages/embedded/test/contract/!(oldest-worker|slow-calls).slow.test.ts',
       'tests/docs/application-recipes.slow.test.ts',
       'tests/docs/server-recipes.slow.test.ts',
       'tests/docs/table-recipes.slow.test.ts',
@@ -76,8 +80,6 @@ export const jobs = {
     larger: [
       'apps/client/test/client.slow.test.ts',
       'packages/adapters/test/sick-instance.slow.test.ts',
-      'packages/embedded/test/contract/!(oldest-worker|slow-calls).slow.test.ts',
-      'packages/embedded/test/healing-clients.slow.test.ts',
       'packages/embedded/test/thread.slow.test.ts',
       'packages/storage-file/test/lock.slow.test.ts',
       'tests/cluster/disks/cloned-machine.slow.test.ts',
