@@ -7,7 +7,7 @@ import { root } from '../packages.mjs';
 /** @import { TestSpecification } from 'vitest/node' */
 
 /**
- * The seconds that each file took in a run of the long tier.
+ * The CPU time of each file of the deterministic job, in seconds.
  * @type {Record<string, number>}
  */
 const recorded = JSON.parse(readFileSync(join(root, 'tests/durations.json'), 'utf8'));

@@ -13,11 +13,21 @@ function repository(bodies: Record<string, string>) {
   const write = (path: string, text: string) => writeFileSync(join(cwd, path), text);
   const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
   const reporter = 'tests/support/cost-reporter.ts';
+  const setup = 'tests/support/cpu-time.ts';
   for (const folder of ['apps', 'packages', 'reports', 'node_modules']) mkdirSync(join(cwd, folder));
-  for (const path of ['scripts', '.gitignore', 'package.json', 'proto/package.json', 'tests/support/seed.ts', reporter])
+  for (const path of [
+    'scripts',
+    '.gitignore',
+    'package.json',
+    'proto/package.json',
+    'tests/support/seed.ts',
+    reporter,
+    setup,
+  ])
     cpSync(join(root, path), join(cwd, path), { recursive: true });
   symlinkSync(join(root, 'node_modules/vitest'), join(cwd, 'node_modules/vitest'));
-  write('vitest.config.js', `export default { test: { reporters: ['default', './${reporter}'], testTimeout: 0 } };`);
+  const config = { reporters: ['default', `./${reporter}`], setupFiles: [`./${setup}`], testTimeout: 0 };
+  write('vitest.config.js', `export default ${JSON.stringify({ test: config })};`);
   write('tests/durations.json', '{}');
   for (const [file, body] of Object.entries(bodies)) {
     const imports = `import fs from 'node:fs'; import { test } from 'vitest';`;
@@ -112,10 +122,10 @@ test.for([
   expect(stdout.includes(`unexpected skip: ${inProcessJob('a')} > skips`)).toBe(inJob === 1);
 });
 
-test('a job records the duration of each file, and prints the slowest files and how to repeat a failure', () => {
+test('a job prints the slowest files and how to repeat a failure, and the deterministic one records CPU times', () => {
   const [slow, failing] = ['tests/simulate/a.long.test.ts', 'tests/simulate/b.long.test.ts'];
   const { run, read } = repository({
-    [slow]: `test('a', () => new Promise((resolve) => setTimeout(resolve, 1100)));`,
+    [slow]: `test('a', () => { for (const start = process.cpuUsage(); process.cpuUsage(start).user < 1_100_000; ); });`,
     [failing]: `test('b', () => Promise.reject(new Error('lost a write')));`,
     [inProcessJob('c')]: passes,
   });
@@ -127,6 +137,6 @@ test('a job records the duration of each file, and prints the slowest files and 
   expect(run([failing]).ran).toBe('b');
   expect(run(['--job', 'process']).ran).toBe('c');
   const durations = JSON.parse(read('reports/durations.json'));
-  expect(Object.keys(durations)).toEqual([inProcessJob('c'), slow, failing]);
+  expect(Object.keys(durations)).toEqual([slow, failing]);
   expect(durations[slow]).toBeGreaterThan(1);
 });

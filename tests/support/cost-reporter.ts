@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
 
 const minCostMs = 1000;
@@ -10,10 +10,12 @@ interface Cost {
   readonly ms: number;
 }
 
+const totalMs = (costs: readonly Cost[]): number => costs.reduce((sum, { ms }) => sum + ms, 0);
+
 function printHighest(costs: readonly Cost[], count: number, heading: (total: string) => string): void {
   const highest = costs.filter(({ ms }) => ms >= minCostMs).toSorted((a, b) => b.ms - a.ms);
   if (highest.length === 0) return;
-  console.log(`\n${heading(seconds(costs.reduce((sum, { ms }) => sum + ms, 0)))}`);
+  console.log(`\n${heading(seconds(totalMs(costs)))}`);
   for (const { name, ms } of highest.slice(0, count)) console.log(`${seconds(ms).padStart(9)}  ${name}`);
 }
 
@@ -30,7 +32,7 @@ const cpuTimesOf = (module: TestModule): Cost[] =>
   }));
 
 /**
- * Prints where the time of a run went. After a whole job of the long tier, it also adds each file's duration to
+ * Prints where the time of a run went. After the whole deterministic job, it also writes the CPU time of each file to
  * `reports/durations.json`, in the format of `tests/durations.json`.
  */
 export default class CostReporter implements Reporter {
@@ -39,10 +41,11 @@ export default class CostReporter implements Reporter {
     printHighest(modules.flatMap(cpuTimesOf), 20, (sum) => `The tests used ${sum} of CPU time. The most expensive:`);
     printHighest(files, 10, (sum) => `The durations of the files add up to ${sum}. The slowest:`);
     if (process.env['RAFT_RECORD_DURATIONS'] !== '1') return;
-    const record = new URL('durations.json', reports);
-    const durations: Record<string, number> = existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : {};
-    for (const { name, ms } of files) durations[name] = Math.ceil(ms / 1000);
+    const durations = Object.fromEntries(
+      modules.map((module) => [module.relativeModuleId, Math.ceil(totalMs(cpuTimesOf(module)) / 1000)]),
+    );
+    const text = JSON.stringify(durations, Object.keys(durations).toSorted(), 2);
     mkdirSync(reports, { recursive: true });
-    writeFileSync(record, `${JSON.stringify(durations, Object.keys(durations).toSorted(), 2)}\n`);
+    writeFileSync(new URL('durations.json', reports), `${text}\n`);
   }
 }
