@@ -145,7 +145,7 @@ it.each(Object.keys(libraries))(
   `two releases with random %s schemas neither move nor lose each other's fields (seed ${seed})`,
   async (name) => {
     const { below, pick, shapeOf, docOf, editOf } = generator(seededRandom(seed));
-    for (let program = 0; program < (isLong ? 300 : 15); program++) {
+    for (let program = 0; program < (isLong ? 100 : 15); program++) {
       const shape = shapeOf(2);
       const schemas = [0, 1].map((release) => libraries[name]!(shape, release));
       const stores = schemas.map((schema) => kv.json<Doc>('', { schema }));

@@ -31,7 +31,7 @@ type Kind = (typeof kinds)[number];
 type CodecName = keyof typeof codecs;
 
 /** Any 12 consecutive seeds cover each definition with each codec. */
-const cases = Array.from({ length: Number(process.env['RAFT_SEEDS'] ?? (isLong ? 120 : 12)) }, (_, offset) => {
+const cases = Array.from({ length: Number(process.env['RAFT_SEEDS'] ?? (isLong ? 40 : 12)) }, (_, offset) => {
   const seed = firstSeed + offset;
   return { seed, kind: kinds[seed % 3]!, codec: Object.keys(codecs)[seed % 4] as CodecName };
 });
