@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { seed } from '../../../tests/support/seed.js';
-import { isLong } from '../../../tests/support/tier.js';
+import { isExhaustive, isLong } from '../../../tests/support/tier.js';
 import { clientOfSharedNode } from './support/shared-node.js';
 
 const kv = await clientOfSharedNode();
@@ -145,7 +145,7 @@ it.each(Object.keys(libraries))(
   `two releases with random %s schemas neither move nor lose each other's fields (seed ${seed})`,
   async (name) => {
     const { below, pick, shapeOf, docOf, editOf } = generator(seededRandom(seed));
-    for (let program = 0; program < (isLong ? 100 : 15); program++) {
+    for (let program = 0; program < (isExhaustive ? 300 : isLong ? 100 : 15); program++) {
       const shape = shapeOf(2);
       const schemas = [0, 1].map((release) => libraries[name]!(shape, release));
       const stores = schemas.map((schema) => kv.json<Doc>('', { schema }));

@@ -3,7 +3,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { expect, test } from 'vitest';
 import { seed as firstSeed } from '../../../../tests/support/seed.js';
-import { isLong } from '../../../../tests/support/tier.js';
+import { isExhaustive, isLong } from '../../../../tests/support/tier.js';
 import {
   defineObjects,
   defineStateMachine,
@@ -30,8 +30,10 @@ const codecs = {
 type Kind = (typeof kinds)[number];
 type CodecName = keyof typeof codecs;
 
+const seedCount = isExhaustive ? 120 : isLong ? 40 : 12;
+
 /** Any 12 consecutive seeds cover each definition with each codec. */
-const cases = Array.from({ length: Number(process.env['RAFT_SEEDS'] ?? (isLong ? 40 : 12)) }, (_, offset) => {
+const cases = Array.from({ length: Number(process.env['RAFT_SEEDS'] ?? seedCount) }, (_, offset) => {
   const seed = firstSeed + offset;
   return { seed, kind: kinds[seed % 3]!, codec: Object.keys(codecs)[seed % 4] as CodecName };
 });
