@@ -1,3 +1,4 @@
+import { OverloadedError } from '@raft/core';
 import type { Address, LogLevel, Membership, NodeId } from '@raft/core';
 import { NodeDisk } from '../../../packages/testkit/src/simulator/node/cluster/disk.js';
 import { EventQueue } from '../../../packages/testkit/src/simulator/shared/event-queue.js';
@@ -230,7 +231,19 @@ export class World {
   /** Waits until the instances are members of one cluster, and a write through each of them succeeds. */
   async serving(timeoutMs: number, instances: readonly Instance[] = this.running): Promise<void> {
     await this.until('one working cluster', timeoutMs, () => instances.every((one) => this.#isServing(one)));
-    await Promise.all(instances.map(({ client }) => client!.write(2000)));
+    await Promise.all(instances.map(({ client }) => this.#writeOnceAdmitted(client!)));
+  }
+
+  /** A client that has taken a long outage for an overload may refuse writes for a while. Any other error fails the run. */
+  async #writeOnceAdmitted(client: Client): Promise<void> {
+    const dueFrom = this.agenda.now + this.bounds.overloadMs;
+    for (;;) {
+      try {
+        return await client.write(2000);
+      } catch (error) {
+        if (!(error instanceof OverloadedError) || this.agenda.now >= dueFrom) throw error;
+      }
+    }
   }
 
   /** Waits until every instance is a member and the voters are back at the target, and then checks the data. */
