@@ -202,6 +202,32 @@ const disturbed: Record<string, Omit<Workload, 'durationMs'>> = {
     })),
     disturbances: [{ kind: 'diskStall', atMs: 1000, forMs: 4000 }],
   },
+  '16 small clients that abort after 215 ms, whose queue stays below a second': {
+    replicate: 'rows',
+    callers: Array.from({ length: 16 }, (_, at) => ({
+      ...aborting,
+      via: 'client',
+      arrivals: rate(1.2 + at / 30),
+      commandMs: 21,
+      deadlineMs: 215,
+      attempts: 5,
+    })),
+    disturbances: [{ kind: 'failover', atMs: 2000, forMs: 5945 }],
+  },
+  '10 small clients that abort after 314 ms, and retry before their queue has drained': {
+    replicate: 'rows',
+    callers: Array.from({ length: 10 }, (_, at) => ({
+      ...aborting,
+      via: 'client',
+      arrivals: rate(1.85 + at / 10),
+      commandMs: 29,
+      costs: 'uniform',
+      deadlineMs: 314,
+      attempts: 5,
+      retryAfterMs: 100,
+    })),
+    disturbances: [{ kind: 'failover', atMs: 2000, forMs: 5502 }],
+  },
   "commands that take 40% of their signal's time": {
     replicate: 'commands',
     peerRoundTripMs: 60,

@@ -4,8 +4,13 @@ import type { Clock } from '../clock.js';
 const STUCK_MS = 5000;
 /** The time from the first abort to the first probe, and between probes. */
 const PROBE_EVERY_MS = 1000;
-/** A probe has been queued if it takes this much longer than the fastest result. Distance alone adds far less. */
-const QUEUED_MS = 1000;
+/**
+ * A probe has been queued if it takes this much longer than the fastest result. A slower link or disk usually adds less. A queue
+ * whose calls are all aborted may never reach a second.
+ */
+const QUEUED_MS = 500;
+/** Caps the fastest result, which may itself have been queued. */
+const MAX_FASTEST_MS = 1000;
 
 /** Sends an entry that changes nothing through the queue of commands. Settles once it has been applied, or has failed. */
 export type Probe = (limits: { readonly timeoutMs: number }) => Promise<unknown>;
@@ -33,7 +38,7 @@ export class Aborts {
   constructor(clock: Clock, probe: Probe, since: number, fastestMs: number) {
     this.#clock = clock;
     this.#probe = probe;
-    this.#queuedMs = Math.min(fastestMs, QUEUED_MS) + QUEUED_MS;
+    this.#queuedMs = Math.min(fastestMs, MAX_FASTEST_MS) + QUEUED_MS;
     this.#since = since;
     this.#probedAt = clock.now();
   }

@@ -108,7 +108,8 @@ test.each([400, 600, 3000])('plain aborts after %i ms are not misses', (waitedMs
 });
 
 test.each([
-  [30, 600, false],
+  [30, 400, false],
+  [6, 800, true],
   [4, 2000, false],
   [6, 2000, true],
 ])('%i s of plain aborts, with probes of %i ms, begin an overload: %s', async (seconds, probeMs, begins) => {
@@ -191,8 +192,8 @@ test('after signals have timed out, a new signal counts as such a deadline, but 
 });
 
 test.each([
-  [9, true],
-  [11, false],
+  [5, true],
+  [7, false],
 ])('%i s after the last miss, the old rate still causes refusals after a fast result: %s', (seconds, isRefused) => {
   const caller = slowCaller();
   caller.miss(20);
