@@ -236,7 +236,7 @@ export class World {
 
   /** A client that has taken a long outage for an overload may refuse writes for a while. Any other error fails the run. */
   async #writeOnceAdmitted(client: Client): Promise<void> {
-    const dueFrom = this.agenda.now + this.bounds.overloadMs;
+    const dueFrom = Math.min(client.progress.dueFrom, this.agenda.now + this.bounds.overloadMs);
     for (;;) {
       try {
         return await client.write(2000);

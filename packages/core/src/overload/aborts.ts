@@ -5,8 +5,8 @@ const STUCK_MS = 5000;
 /** The time from the first abort to the first probe, and between probes. */
 const PROBE_EVERY_MS = 1000;
 /**
- * A probe has been queued if it takes this much longer than the fastest result. A slower link or disk usually adds less. A queue
- * whose calls are all aborted may never reach a second.
+ * A probe has been queued if it takes this much longer than the fastest result. A slower link or disk usually adds less. Many small
+ * clients that abort their calls can keep a lasting queue of just under a second.
  */
 const QUEUED_MS = 500;
 /** Caps the fastest result, which may itself have been queued. */
