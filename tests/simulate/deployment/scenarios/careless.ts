@@ -63,6 +63,8 @@ export async function failRestore(world: World, rng: Rng): Promise<void> {
   const followers = world.voters.filter((one) => one !== world.leader);
   if (world.ephemeral || followers.length < 2) return;
   let victim = rng.pick(followers);
+  // The previous fault may have just restarted it.
+  await world.ready([victim]);
   world.note(`** the next restore of ${victim.id} fails`);
   world.excuse(Infinity);
   await victim.client!.propose();
