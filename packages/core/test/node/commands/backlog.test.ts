@@ -192,8 +192,8 @@ test('after signals have timed out, a new signal counts as such a deadline, but 
 });
 
 test.each([
-  [5, true],
-  [7, false],
+  [9, true],
+  [11, false],
 ])('%i s after the last miss, the old rate still causes refusals after a fast result: %s', (seconds, isRefused) => {
   const caller = slowCaller();
   caller.miss(20);
