@@ -118,6 +118,18 @@ test.each([
   expect(caller.refuses(100, new AbortController().signal)).toBe(begins);
 });
 
+test.each([
+  [1200, undefined],
+  [1400, 400],
+])('a caller whose fastest result took 800 ms judges probes of %i ms against that', async (probeMs, expectedMs) => {
+  const caller = newCaller();
+  caller.start(1);
+  caller.wait(800);
+  caller.complete(800);
+  await caller.keepAborting(7, probeMs);
+  expect(caller.expectedWaitMs()).toBe(expectedMs);
+});
+
 test('a result of a call with a signal ends a series of aborts, but one of another call does not', async () => {
   for (const signal of [new AbortController().signal, undefined]) {
     const caller = slowCaller();
