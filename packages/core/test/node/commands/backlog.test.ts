@@ -92,6 +92,15 @@ test('after an outage, the first fast result corrects the guessed rate', () => {
   expect(caller.refuses(100)).toBe(false);
 });
 
+test('after an outage that follows slow results, the first fast result corrects their rate', () => {
+  const caller = slowCaller();
+  keepMissing(caller, 22);
+  expect(caller.refuses(100)).toBe(true);
+  caller.complete(1);
+  caller.wait(600);
+  expect(caller.refuses(100)).toBe(false);
+});
+
 test('a fast result restarts the count of misses', () => {
   const caller = newCaller();
   caller.start(11);
@@ -206,7 +215,7 @@ test('after signals have timed out, a new signal counts as such a deadline, but 
 test.each([
   [9, true],
   [11, false],
-])('%i s after the last miss, the old rate still causes refusals after a fast result: %s', (seconds, isRefused) => {
+])('%i s after the last slow result, the old rate outlasts a fast result: %s', (seconds, isRefused) => {
   const caller = slowCaller();
   caller.miss(20);
   for (let second = 0; second < seconds; second++) {
