@@ -175,6 +175,24 @@ describe('a serial key', () => {
     await tasks.runReady(after, { job });
     expect([after.now, started]).toEqual([before.now, [1, 2, 3, 4, 5]]);
   });
+
+  it('orders delayed tasks by their times if the clock goes back while only a later task waits', async () => {
+    const first = define();
+    const before = testStateMachine(first.stateMachine);
+    await before.propose(['add', ['ended'], { serialKey }]);
+    await before.propose(['add', ['next week'], { serialKey, runAt: before.now + 7 * DAY }]);
+    await first.tasks.runReady(before, { job() {} });
+    const { stateMachine, tasks } = define({ definition: { version: 2, previous: first.stateMachine } });
+    await before.advance(0);
+    Object.defineProperty(before, 'now', { value: before.now - DAY });
+    const after = await before.upgrade(stateMachine);
+    for (const delayMs of [2000, 3000, 1000])
+      await after.propose(['add', [delayMs], { serialKey, runAt: after.now + delayMs }]);
+    await after.advance(3000);
+    const started: number[] = [];
+    await tasks.runReady(after, { job: (delayMs: number) => void started.push(delayMs) });
+    expect(started).toEqual([1000, 2000, 3000]);
+  });
 });
 
 describe('after a command has deleted a row of tasks directly', () => {

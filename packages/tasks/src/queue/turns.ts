@@ -6,6 +6,7 @@ import type { Db, TaskRow } from './rows.js';
 
 const DIGITS = 16;
 const digits = (value: number): string => `${value}`.padStart(DIGITS, '0');
+const dueAtOf = (turn: string): number => Number(turn.slice(-2 * DIGITS, -DIGITS));
 
 type Turn = KeyedRow<{ id: string; lastDueAt?: number }>;
 
@@ -17,7 +18,10 @@ export function takeTurn(db: Db, id: string, row: TaskRow): void {
   const key = JSON.stringify(row.serialKey);
   const first = endOf(db, key);
   // If the clock has gone back, a new task must not pass those that are due, one of which may be running.
-  const prefix = key + digits(Math.max(row.dueAt, first?.row.lastDueAt ?? 0));
+  const lastDueAt = first?.row.lastDueAt ?? 0;
+  // `lastDueAt` outlives the tasks that set it, so ignore it if the first turn is later.
+  const mayBeDue = first !== undefined && dueAtOf(first.key) <= lastDueAt;
+  const prefix = key + digits(mayBeDue ? Math.max(row.dueAt, lastDueAt) : row.dueAt);
   const last = first && endOf(db, prefix, true);
   row.turn = prefix + digits(last ? Number(last.key.slice(-DIGITS)) + 1 : 0);
   db.taskKeys.insert(row.turn, { id });
@@ -32,7 +36,7 @@ export function arrive(db: Db, { serialKey, turn }: TaskRow): boolean {
     passTurn(db, key, first.key, turn);
     first = endOf(db, key)!;
   }
-  first.row.lastDueAt = Math.max(first.row.lastDueAt ?? 0, Number(turn.slice(-2 * DIGITS, -DIGITS)));
+  first.row.lastDueAt = Math.max(first.row.lastDueAt ?? 0, dueAtOf(turn));
   return first.key !== turn;
 }
 
