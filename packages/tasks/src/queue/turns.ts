@@ -17,10 +17,10 @@ export function takeTurn(db: Db, id: string, row: TaskRow): void {
   if (row.serialKey === undefined) return;
   const key = JSON.stringify(row.serialKey);
   const first = endOf(db, key);
-  // If the clock has gone back, a new task must not pass those that are due, one of which may be running.
   const lastDueAt = first?.row.lastDueAt ?? 0;
   // `lastDueAt` outlives the tasks that set it, so ignore it if the first turn is later.
   const mayBeDue = first !== undefined && dueAtOf(first.key) <= lastDueAt;
+  // If the clock has gone back, a new task must not pass those that are due, one of which may be running.
   const prefix = key + digits(mayBeDue ? Math.max(row.dueAt, lastDueAt) : row.dueAt);
   const last = first && endOf(db, prefix, true);
   row.turn = prefix + digits(last ? Number(last.key.slice(-DIGITS)) + 1 : 0);

@@ -101,6 +101,19 @@ test('after an outage that follows slow results, the first fast result corrects 
   expect(caller.refuses(100)).toBe(false);
 });
 
+test('each slow result renews the rate, so that one fast result does not correct it', () => {
+  const caller = slowCaller();
+  for (let n = 0; n < 120; n++) {
+    caller.wait(100);
+    caller.start(1);
+    caller.complete(4500);
+  }
+  caller.miss(20);
+  caller.complete(1);
+  caller.wait(600);
+  expect(caller.refuses(100)).toBe(true);
+});
+
 test('a fast result restarts the count of misses', () => {
   const caller = newCaller();
   caller.start(11);
