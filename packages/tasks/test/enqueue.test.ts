@@ -124,6 +124,15 @@ describe('a dedupe key', () => {
   });
 });
 
+/** Upgrades to a version whose clock differs by `ms`. No alarm runs. */
+async function stepClock(before: Any, first: ReturnType<typeof define>, ms: number) {
+  const { stateMachine, tasks } = define({ definition: { version: 2, previous: first.stateMachine } });
+  // The next version starts at the time that `upgrade` reads.
+  await before.advance(0);
+  Object.defineProperty(before, 'now', { value: before.now + ms });
+  return { after: await before.upgrade(stateMachine), tasks };
+}
+
 describe('a serial key', () => {
   const serialKey = 'ada';
 
@@ -159,39 +168,66 @@ describe('a serial key', () => {
     expect(await ended()).toEqual(['dead bad', 'done good', 'done newer', 'done bad']);
   });
 
+  it('does not let a new task pass one whose alarm is late', async () => {
+    const first = define();
+    const before = testStateMachine(first.stateMachine);
+    const [id] = await before.propose(['add', ['late', 'also late'], { serialKey, runAt: before.now + 1000 }]);
+    const { after, tasks } = await stepClock(before, first, 2000);
+    expect(await after.read(['row', id])).toMatchObject({ state: 'delayed' });
+    await after.propose(['add', ['new'], { serialKey }]);
+    const started: unknown[] = [];
+    await tasks.runReady(after, { job: (payload: unknown) => void started.push(payload) });
+    expect(started).toEqual(['late', 'also late', 'new']);
+  });
+
   it('keeps its order when the clock goes back', async () => {
     const first = define();
     const before = testStateMachine(first.stateMachine);
     await before.propose(['add', [1], { serialKey }]);
     await before.advance(1000);
     await before.propose(['add', [2, 3], { serialKey }]);
-    const { stateMachine, tasks } = define({ definition: { version: 2, previous: first.stateMachine } });
-    // The next version starts at the time that `upgrade` reads.
-    await before.advance(0);
-    Object.defineProperty(before, 'now', { value: before.now - DAY });
-    const after = await before.upgrade(stateMachine);
+    const { after, tasks } = await stepClock(before, first, -DAY);
     const started: number[] = [];
     const job = async (n: number) => started.push(n) <= 2 && after.propose(['add', [n + 3], { serialKey }]);
     await tasks.runReady(after, { job });
     expect([after.now, started]).toEqual([before.now, [1, 2, 3, 4, 5]]);
   });
 
-  it('orders delayed tasks by their times if the clock goes back while only a later task waits', async () => {
+  it.each([
+    ['has ended', []],
+    ['is still due', ['due']],
+  ])('orders new tasks by their times if the clock goes back, and an earlier task %s', async (_, earlier) => {
     const first = define();
     const before = testStateMachine(first.stateMachine);
     await before.propose(['add', ['ended'], { serialKey }]);
     await before.propose(['add', ['next week'], { serialKey, runAt: before.now + 7 * DAY }]);
     await first.tasks.runReady(before, { job() {} });
-    const { stateMachine, tasks } = define({ definition: { version: 2, previous: first.stateMachine } });
-    await before.advance(0);
-    Object.defineProperty(before, 'now', { value: before.now - DAY });
-    const after = await before.upgrade(stateMachine);
-    for (const delayMs of [2000, 3000, 1000])
+    await before.propose(['add', earlier, { serialKey }]);
+    const { after, tasks } = await stepClock(before, first, -DAY);
+    for (const delayMs of [2000, 3000, 1000, 0])
       await after.propose(['add', [delayMs], { serialKey, runAt: after.now + delayMs }]);
-    await after.advance(3000);
-    const started: number[] = [];
-    await tasks.runReady(after, { job: (delayMs: number) => void started.push(delayMs) });
-    expect(started).toEqual([1000, 2000, 3000]);
+    await after.propose(['add', range(20), { serialKey, runAt: after.now + 4000 }]);
+    const started: unknown[] = [];
+    const job = (payload: unknown) => void started.push(payload);
+    await tasks.runReady(after, { job });
+    expect(started.splice(0)).toEqual([...earlier, 0]);
+    await after.advance(4000);
+    await tasks.runReady(after, { job });
+    expect(started).toEqual([1000, 2000, 3000, ...range(20)]);
+  });
+
+  it('keeps a task that became due before the clock went back ahead of one with an earlier time', async () => {
+    const first = define();
+    const before = testStateMachine(first.stateMachine);
+    await before.propose(['add', ['ready'], { serialKey }]);
+    await before.propose(['add', ['delayed'], { serialKey, runAt: before.now + 1000 }]);
+    await before.advance(1000);
+    const { after, tasks } = await stepClock(before, first, -DAY);
+    await after.propose(['add', ['earlier'], { serialKey, runAt: after.now + 1000 }]);
+    await after.advance(2 * DAY);
+    const started: unknown[] = [];
+    await tasks.runReady(after, { job: (payload: unknown) => void started.push(payload) });
+    expect(started).toEqual(['ready', 'delayed', 'earlier']);
   });
 });
 

@@ -50,7 +50,7 @@ export type Event =
   // The two halves of `syncTasks`. Its follow-ups come between them.
   | { readonly type: 'call'; readonly call: Sync }
   | { readonly type: 'response'; readonly call: Sync; readonly response: Synced }
-  | { readonly type: 'alarm' };
+  | { readonly type: 'alarm'; readonly id: string };
 
 export interface Recorder {
   /** Returns the number of the history that consists of the history `head` and the event. */
@@ -137,7 +137,7 @@ function definitionOf(release: number, recorder: Recorder, version: object) {
       tasks: {
         at: queue.alarms.tasks.at,
         run(db, row, id) {
-          record(db, { type: 'alarm' });
+          record(db, { type: 'alarm', id });
           queue.alarms.tasks.run(db, row, id);
         },
       },

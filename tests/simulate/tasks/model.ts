@@ -26,6 +26,8 @@ export interface Task {
   /** The virtual time of the last `enqueue` that returned this task. */
   updatedAt: number;
   dueAt: number;
+  /** The queue notices that a time has come at the latest when the alarm runs. */
+  isDue: 'no' | 'maybe' | 'yes';
   /** The open tasks with the same serial key that must end before this one starts. */
   predecessors: Set<Task>;
   /** By claim, since the last redrive. */
@@ -46,8 +48,8 @@ export class Model {
   readonly #byName = new Map<string, Task>();
   readonly #runs: Map<string, Run>;
   readonly #count: (situation: string) => void;
-  /** The latest time that any command has seen. */
-  #latest = 0;
+  /** The time of the last command. */
+  #now = 0;
 
   constructor(runs: readonly Run[], count: (situation: string) => void) {
     this.#runs = new Map(runs.map((run) => [`${run.id} ${run.claim}`, run]));
@@ -55,9 +57,9 @@ export class Model {
   }
 
   apply(event: Recorded): void {
-    if (event.now < this.#latest) this.#count('commandsAfterClockWentBack');
-    this.#latest = Math.max(this.#latest, event.now);
+    this.#setTime(event.now);
     if (event.type === 'enqueue') this.#enqueue(event.id, event.job, event);
+    else if (event.type === 'alarm') this.tasks.get(event.id)!.isDue = 'yes';
     else if (event.type === 'cancel') this.#cancel(this.tasks.get(event.id), event.isDeleted);
     else if (event.type === 'redrive') this.#redrive(this.tasks.get(event.id)!, event.now);
     else if (event.type === 'done') this.#done(this.#byName.get(event.name)!, event.claim);
@@ -70,6 +72,16 @@ export class Model {
     return [...this.tasks.values()].filter(({ state }) => state === 'open');
   }
 
+  #setTime(now: number): void {
+    if (now < this.#now) this.#count('commandsAfterClockWentBack');
+    for (const task of now === this.#now ? [] : this.tasks.values()) {
+      if (task.isDue === 'no' && task.dueAt <= now) task.isDue = 'maybe';
+      // If the queue has not noticed it yet, the task becomes due again later.
+      else if (task.isDue === 'maybe' && now < this.#now) this.#unorder(task);
+    }
+    this.#now = now;
+  }
+
   #enqueue(id: string, job: Job, { at, now }: Recorded): void {
     const dueAt = now + (job.delayMs ?? 0);
     const isTwin = (other: Task): boolean =>
@@ -77,17 +89,18 @@ export class Model {
     const twin = job.dedupeKey === undefined ? undefined : this.#open().find(isTwin);
     must(this.tasks.get(id) === twin, () => `enqueuing ${job.name} returns ${id}, but its twin is ${twin?.id}`);
     if (twin === undefined) {
-      const task: Task = { id, job, state: 'open', updatedAt: at, dueAt, predecessors: new Set(), leases: new Map() };
+      const position = { dueAt, isDue: 'no', predecessors: new Set<Task>() } as const;
+      const task: Task = { id, job, state: 'open', updatedAt: at, ...position, leases: new Map() };
       this.tasks.set(id, task);
       this.#byName.set(job.name, task);
       return this.#schedule(task, dueAt);
     }
     this.#count('enqueuesDeduplicated');
     twin.updatedAt = at;
-    if (dueAt >= twin.dueAt) return;
+    if (dueAt >= twin.dueAt || twin.isDue === 'yes') return;
     this.#count('twinsMovedEarlier');
     // If the clock has gone back, the twin may or may not be due already, so its position is unknown.
-    if (twin.dueAt > this.#latest) return this.#schedule(twin, dueAt);
+    if (twin.isDue === 'no') return this.#schedule(twin, dueAt);
     this.#unorder(twin);
     twin.dueAt = Number.NaN;
   }
@@ -100,12 +113,12 @@ export class Model {
   /** Orders the task among those with its serial key, as far as the rules do. */
   #schedule(task: Task, dueAt: number): void {
     this.#unorder(task);
-    task.dueAt = dueAt;
+    Object.assign(task, { dueAt, isDue: dueAt <= this.#now ? 'yes' : 'no' });
     if (task.job.serialKey === undefined) return;
     for (const other of this.#open()) {
       if (other === task || other.job.serialKey !== task.job.serialKey) continue;
-      if (other.job.delayMs === undefined || other.dueAt <= dueAt) task.predecessors.add(other);
-      else if (other.dueAt > this.#latest) other.predecessors.add(task);
+      if (other.isDue === 'yes' || other.dueAt <= dueAt) task.predecessors.add(other);
+      else if (other.isDue === 'no') other.predecessors.add(task);
     }
   }
 
@@ -155,7 +168,7 @@ export class Model {
     const cause = this.#causeOfDeath(task);
     must(cause !== undefined, () => `${job.name} is dead without enough failures or crashes: ${error}`);
     this.#count(cause);
-    Object.assign(task, { state: 'dead', isCanceled: false });
+    Object.assign(task, { state: 'dead', isCanceled: false, isDue: 'maybe', dueAt: Number.NaN });
     this.#unorder(task);
   }
 
@@ -197,17 +210,17 @@ export class Model {
       this.#checkStart(task);
       this.#checkSuspicion(task, isSuspect);
       this.#checkOrder(task);
-      Object.assign(task, { wasClaimed: true, hasTurn: true });
+      Object.assign(task, { wasClaimed: true, hasTurn: true, isDue: 'yes' });
       task.leases.set(take!.claim, { isSuspect });
       this.claimed.add(`${id} ${take!.claim}`);
     }
   }
 
-  #checkStart({ dueAt, isCanceled, isSuccessAccepted, job, state }: Task): void {
+  #checkStart({ dueAt, isCanceled, isDue, isSuccessAccepted, job, state }: Task): void {
     must(state === 'open', () => `${job.name} starts, although it is ${state}`);
     must(!isCanceled, () => `${job.name} starts after it was canceled`);
     must(!isSuccessAccepted, () => `${job.name} starts again after the cluster has accepted its success`);
-    must(!(this.#latest < dueAt), () => `${job.name} starts ${dueAt - this.#latest} ms early`);
+    must(isDue !== 'no', () => `${job.name} starts ${dueAt - this.#now} ms early`);
   }
 
   /** A released claim may have expired first, and a suspect may have lost its lease before it started. Neither has to count. */

@@ -55,7 +55,7 @@ export function schedule(db: Db, id: string, row: TaskRow, dueAt: number): void 
   row.dueAt = dueAt;
   row.order = order++;
   takeTurn(db, id, row);
-  if (dueAt <= contextOf(db).now) admit(db, row);
+  if (dueAt <= contextOf(db).now) admit(db, id, row);
 }
 
 function dueAtOf(runAt: NonNullable<EnqueueOptions['runAt']>, now: number): number {

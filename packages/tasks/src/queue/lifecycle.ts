@@ -24,8 +24,8 @@ export interface Ending {
 
 export const isSuspect = (row: TaskRow): boolean => (row.crashes ?? 0) >= SUSPECT_CRASHES;
 
-export function admit(db: Db, row: TaskRow): void {
-  row.state = arrive(db, row) ? 'blocked' : isSuspect(row) ? 'suspect' : 'ready';
+export function admit(db: Db, id: string, row: TaskRow): void {
+  row.state = arrive(db, id, row) ? 'blocked' : isSuspect(row) ? 'suspect' : 'ready';
 }
 
 export function remove(db: Db, id: string, row: TaskRow): void {
@@ -72,7 +72,7 @@ export function settle(db: Db, known: Known, id: string, row: TaskRow, ending: E
     Object.assign(row, { state: 'finishing', dueAt: now + 1 });
     if (kind !== undefined && !isParked) finish(db, known, id, row);
   } else if (retry !== undefined) Object.assign(row, { state: 'retrying', dueAt: now + Math.ceil(retry) });
-  else if (row.state !== 'retrying') admit(db, row);
+  else if (row.state !== 'retrying') admit(db, id, row);
 }
 
 /** Runs the follow-up. If it throws, the whole command changes nothing. */
@@ -115,7 +115,7 @@ export const deadlineOf = ({ dueAt, leaseEndsAt, state }: TaskRow): number | fal
 
 export function onDeadline(db: Db, known: Known, id: string, row: TaskRow): void {
   if (row.state === 'finishing') return finish(db, known, id, row);
-  if (row.state !== 'running') return admit(db, row);
+  if (row.state !== 'running') return admit(db, id, row);
   const wasAlone = row.isAlone === true;
   // Otherwise the task had not started: its worker was waiting for other tasks to end.
   if (wasAlone || !isSuspect(row)) setLosses(row, [...(row.losses ?? []), { claim: row.claim!, wasAlone }]);

@@ -31,7 +31,7 @@ export const retryTasks = (db: Db, known: Known, kindOrId: string): Changed =>
     delete row.lapses;
     setLosses(row, []);
     if (row.state === 'dead') schedule(db, id, row, contextOf(db).now);
-    else admit(db, Object.assign(row, { dueAt: contextOf(db).now }));
+    else admit(db, id, Object.assign(row, { dueAt: contextOf(db).now }));
   });
 
 /** Unlike `cancel`, this also discards a follow-up that keeps throwing. */

@@ -36,9 +36,12 @@ export interface TaskRow<Kind = string, Payload = unknown> {
   success?: { readonly result?: unknown; readonly lost?: string };
 }
 
+/** A row of the table `taskKeys`, which names a task. The line of a serial key also has the other fields. */
+export type KeyRow = { id?: string; epoch?: number; time?: number; count?: number };
+
 export type QueueTables<Row = TaskRow> = {
   tasks: Table<Row, { byState: readonly [kind: string, state: TaskState, number, number] }>;
-  taskKeys: Table<{ id: string; lastDueAt?: number }>;
+  taskKeys: Table<KeyRow>;
 };
 export type Db = Database<QueueTables>;
 export type Reader = ReadonlyDatabase<QueueTables>;
