@@ -26,7 +26,7 @@ export interface Task {
   /** The virtual time of the last `enqueue` that returned this task. */
   updatedAt: number;
   dueAt: number;
-  /** The queue notices that a time has come at the latest when the alarm runs. */
+  /** `maybe` if its time has come, but no alarm or claim has shown that the queue has noticed. */
   isDue: 'no' | 'maybe' | 'yes';
   /** The open tasks with the same serial key that must end before this one starts. */
   predecessors: Set<Task>;
@@ -59,7 +59,7 @@ export class Model {
   apply(event: Recorded): void {
     this.#setTime(event.now);
     if (event.type === 'enqueue') this.#enqueue(event.id, event.job, event);
-    else if (event.type === 'alarm') this.tasks.get(event.id)!.isDue = 'yes';
+    else if (event.type === 'alarm') this.#alarm(this.tasks.get(event.id)!);
     else if (event.type === 'cancel') this.#cancel(this.tasks.get(event.id), event.isDeleted);
     else if (event.type === 'redrive') this.#redrive(this.tasks.get(event.id)!, event.now);
     else if (event.type === 'done') this.#done(this.#byName.get(event.name)!, event.claim);
@@ -80,6 +80,11 @@ export class Model {
       else if (task.isDue === 'maybe' && now < this.#now) this.#unorder(task);
     }
     this.#now = now;
+  }
+
+  #alarm(task: Task): void {
+    must(task.isDue !== 'no', () => `the alarm of ${task.job.name} runs ${task.dueAt - this.#now} ms early`);
+    task.isDue = 'yes';
   }
 
   #enqueue(id: string, job: Job, { at, now }: Recorded): void {

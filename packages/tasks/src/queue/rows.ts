@@ -24,7 +24,7 @@ export interface TaskRow<Kind = string, Payload = unknown> {
   /** The lost leases that workers have reported. */
   lapses?: number;
   serialKey?: string;
-  /** The keys of this task's rows in `taskKeys`. */
+  /** The keys of this task's rows in `taskKeys`. If the task holds its serial key, `turn` is the key of the line. */
   turn?: string;
   dedupe?: string;
   /** Identifies the lease of a running task. */
@@ -36,7 +36,7 @@ export interface TaskRow<Kind = string, Payload = unknown> {
   success?: { readonly result?: unknown; readonly lost?: string };
 }
 
-/** A row of the table `taskKeys`, which names a task. The line of a serial key also has the other fields. */
+/** A row of the table `taskKeys`. A turn or a dedupe key has only `id`. A line lacks `id` while none of its tasks is due. */
 export type KeyRow = { id?: string; epoch?: number; time?: number; count?: number };
 
 export type QueueTables<Row = TaskRow> = {

@@ -3,8 +3,8 @@ import type { KeyedRow } from '@raft/core';
 import type { Db, KeyRow, TaskRow } from './rows.js';
 
 // A serial key with tasks has a row in `taskKeys`, its line, which names the one task that can run. Each other task has a row
-// there too, its turn, whose key is the quoted serial key, an epoch, the due time and a count. The epoch grows whenever the time
-// goes back, so the turns sort in the order in which their tasks became due. A delayed task has no epoch until its alarm runs.
+// there too, its turn, whose key is the quoted serial key, an epoch, the due time and a count. The epoch grows when the line sees the
+// time go back, so the turns sort in the order in which their tasks became due. A delayed task has no epoch until its alarm runs.
 
 const DIGITS = 16;
 const NO_EPOCH = '9'.repeat(DIGITS);
@@ -35,7 +35,7 @@ export function takeTurn(db: Db, id: string, row: TaskRow): void {
   else db.taskKeys.insert(row.turn, { id });
 }
 
-/** Records that a task is due, and returns whether an earlier turn blocks it. */
+/** Records that a task is due, and returns whether another task blocks it. */
 export function arrive(db: Db, id: string, row: TaskRow): boolean {
   const key = JSON.stringify(row.serialKey);
   if (row.turn === undefined || row.turn === key) return false;
@@ -75,7 +75,7 @@ function advance(db: Db, key: string, line: Line, arriving?: string): void {
   const due = firstOf(`${key}0`, key + NO_EPOCH);
   const delayed = firstOf(key + NO_EPOCH, `${key}:`);
   if (due === undefined && delayed === undefined) return void db.taskKeys.delete(key);
-  // An alarm can be late, and those of one millisecond run in any order.
+  // An alarm can be late, and alarms with the same deadline run in any order.
   const isOverdue = delayed !== undefined && dueAtOf(delayed.key) <= line.time;
   const next = isOverdue && (due === undefined || inEpoch(key, line, delayed.key) < due.key) ? delayed : due;
   if (next === undefined) return;
