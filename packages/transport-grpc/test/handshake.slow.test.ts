@@ -124,9 +124,10 @@ describe('the connecting side', () => {
         ['3', '127.0.0.1:1'],
       ]),
     );
-    const until20s = clock.now() + 20_000;
-    await until(() => clock.now() > until20s, 'many attempts have failed');
     const about = (peer: string): string[] => a.log.filter((line) => line.includes(`peer ${peer}`));
+    await until(() => about('2').length >= 2 && about('3').length >= 2, 'both outages have lasted');
+    const until20s = clock.now() + 20_000;
+    await until(() => clock.now() > until20s, 'more attempts have had time to fail');
     const lasting = expect.stringMatching(/retrying \(for \d+ s so far\)$/);
     expect(about('2')).toEqual([
       expect.stringMatching(/^warn cannot reach peer 2 at .*Protocol error; retrying$/),
