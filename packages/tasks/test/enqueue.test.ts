@@ -180,6 +180,19 @@ describe('a serial key', () => {
     expect(started).toEqual(['late', 'also late', 'new']);
   });
 
+  it('does not let a task whose alarm is late pass one that was due earlier', async () => {
+    const first = define();
+    const before = testStateMachine(first.stateMachine);
+    const [holder] = await before.propose(['add', ['canceled', 'blocked'], { serialKey }]);
+    const [id] = await before.propose(['add', ['late'], { serialKey, runAt: before.now + 1000 }]);
+    const { after, tasks } = await stepClock(before, first, 2000);
+    expect(await after.read(['row', id])).toMatchObject({ state: 'delayed' });
+    await after.propose(['cancel', holder]);
+    const started: unknown[] = [];
+    await tasks.runReady(after, { job: (payload: unknown) => void started.push(payload) });
+    expect(started).toEqual(['blocked', 'late']);
+  });
+
   it('keeps its order when the clock goes back', async () => {
     const first = define();
     const before = testStateMachine(first.stateMachine);
